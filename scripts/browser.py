@@ -1,4 +1,4 @@
-"""Notebooks in a real Chromium, for tests and benchmarks: start the servers, open a notebook, run it, measure a click.
+"""Drive notebooks in Chromium for tests and benchmarks: start servers, run cells and time clicks.
 
 Tests use the fixture `journey` of `tests/lab/conftest.py`: it shares the servers among all tests of a process.
 """
@@ -27,7 +27,7 @@ PATIENT = """{
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   AbortSignal.timeout = (ms) => timeout(Math.max(ms, 60000));
 }"""
-"""Gives a widget's script as long to load as the tests wait: anywidget's two seconds are too few on a busy machine."""
+"""Extends the load timeout of widget scripts, as anywidget's two seconds are too short on a busy machine."""
 FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -76,18 +76,18 @@ session = Session("tutorial", lang=language())
 board = Board(session)
 board
 """
-"""The one cell of most journeys' notebooks."""
+"""The only cell of most end-to-end test notebooks."""
 
 
 def find_chromium() -> str | None:
-    """The path of a Chromium, or None."""
+    """Return the path of a Chromium, or None."""
     return next(
         (path for name in ("chromium", "chromium-browser", "google-chrome") if (path := shutil.which(name))), None
     )
 
 
 def find_free_port() -> int:
-    """A TCP port on loopback that nobody listens on."""
+    """Return a TCP port on loopback that nobody listens on."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
         return int(listener.getsockname()[1])
@@ -95,7 +95,7 @@ def find_free_port() -> int:
 
 @dataclass(frozen=True, slots=True)
 class NotebookServer:
-    """A server that runs: the folder that it serves, where it listens, and what it wants to be told."""
+    """A running server: its root folder, URL and token."""
 
     folder: Path
     address: str
@@ -104,7 +104,7 @@ class NotebookServer:
 
 @contextmanager
 def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
-    """JupyterLab and Notebook 7 on loopback, on a folder, with settings of their own."""
+    """Serve a folder with JupyterLab and Notebook 7 on loopback, with isolated settings."""
     port, token = find_free_port(), secrets.token_hex(16)
     quiet = settings / "lab" / "@jupyterlab" / "apputils-extension"
     quiet.mkdir(parents=True)
@@ -125,7 +125,7 @@ def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 
 @contextmanager
 def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
-    """Voila on loopback: the notebooks of a folder as dashboards."""
+    """Serve the notebooks of a folder as Voila dashboards on loopback."""
     port = find_free_port()
     options = ["--no-browser", "--Voila.ip=127.0.0.1", f"--port={port}", "--show_tracebacks=True", str(folder)]
     settings.mkdir(parents=True)
@@ -135,7 +135,7 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 
 @contextmanager
 def _serving(command: list[str], settings: Path, probe: str) -> Iterator[None]:
-    """A server as a process of its own, from when `probe` answers until the end of the block."""
+    """Run a server in a subprocess for the duration of the block, which starts once `probe` responds."""
     places = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     places |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     environment = os.environ | {name: str(settings / part) for name, part in places.items()}
@@ -166,9 +166,9 @@ def _wait_for(address: str, server: "subprocess.Popen[bytes]", log: Path) -> Non
 
 @contextmanager
 def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
-    """A page in a Chromium of its own, which finds the Japanese font that matplotlib-fontja ships.
+    """Open a page in a new Chromium that can use the Japanese font of matplotlib-fontja.
 
-    `profile` may be used again, one after the other: then what the servers sent is still in its cache.
+    Reusing `profile` in a later call keeps the browser cache.
     """
     from playwright.sync_api import sync_playwright
 
@@ -206,7 +206,7 @@ def shut_down_kernels(server: NotebookServer) -> None:
 
 
 def write_notebook(path: Path, *sources: str) -> None:
-    """A notebook with these code cells."""
+    """Write a notebook with these code cells."""
     cells = [
         {"cell_type": "code", "id": f"c{i}", "metadata": {}, "source": source, "outputs": [], "execution_count": None}
         for i, source in enumerate(sources)
@@ -243,7 +243,7 @@ def run_all(page: Any) -> None:
 
 
 def run_lab_command(page: Any, name: str) -> None:
-    """Run one of JupyterLab's commands to its end, such as running a cell."""
+    """Run a JupyterLab command, such as running a cell, and wait for it to finish."""
     page.evaluate("async (name) => { await window.jupyterapp.commands.execute(name) }", name)
 
 
@@ -255,11 +255,11 @@ ASK = """async (expression) => {
 
 
 def evaluate_in_kernel(page: Any, expression: str) -> Any:
-    """The value of an expression in the kernel of the notebook that is open: a literal of Python."""
-    told = page.evaluate(ASK, expression)
-    if told["status"] != "ok":
-        raise RuntimeError(f"{told['ename']}: {told['evalue']}")
-    return literal_eval(told["data"]["text/plain"])
+    """Evaluate an expression in the open notebook's kernel; its value must be a Python literal."""
+    result = page.evaluate(ASK, expression)
+    if result["status"] != "ok":
+        raise RuntimeError(f"{result['ename']}: {result['evalue']}")
+    return literal_eval(result["data"]["text/plain"])
 
 
 RUN_CELL = """async ([id, source]) => {
@@ -279,17 +279,17 @@ RUN_CELL = """async ([id, source]) => {
 
 
 def run_cell(page: Any, cell: str, source: str = "") -> Any:
-    """Run the cell of that id, or a new one with this source below the active one; the place of its outputs."""
+    """Run the cell with this id, or a new cell with this source below the active one; return its output area."""
     page.evaluate(RUN_CELL, [cell, source])
     page.wait_for_function(READY)
     return page.locator(".jp-Cell.jp-mod-active .jp-Cell-outputArea")
 
 
 def click(page: Any, button: str) -> dict[str, float]:
-    """Click and wait for the picture to change and to come to rest.
+    """Click, then wait until the cluster view has changed and stopped animating.
 
-    {"ms": time to the first changed picture, "blank": frames without any, "at": when it was clicked, ms of the epoch}.
+    The result has "ms" (time to the first changed frame), "blank" (empty frames) and "at" (click time, epoch ms).
     """
     page.wait_for_function("(button) => document.querySelector(button)?.matches(':not(:disabled)')", arg=button)
-    found: dict[str, float] = page.evaluate(CLICK, button)
-    return found
+    timings: dict[str, float] = page.evaluate(CLICK, button)
+    return timings

@@ -26,18 +26,18 @@ NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
 KINDS = ("xml", "summary", "scores", "exp", "dot")
 """Folders of the suite: the input, and what is expected as text, scores and transition."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
-"""A case that is played with options of its own, in the script that plays the suite."""
+"""Matches a case with extra options in the script that runs the suite."""
 
 
 def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
-    """Put the cases of a release's archive into a folder, all or those wanted; how many there were."""
+    """Extract the wanted cases (or all) from a release archive into a folder, and return their number."""
     count, arguments = 0, {}
     folder.mkdir(parents=True, exist_ok=True)
     with urlopen(address, timeout=120) as answer, tarfile.open(fileobj=io.BytesIO(answer.read())) as archive:
         for path, text in _files(archive):
             if path.match("cts/cts-scheduler.in"):
-                found = ARGUMENTS.findall(text.decode())
-                arguments = {name: json.loads(words) for name, words in found if not wanted or name in wanted}
+                matches = ARGUMENTS.findall(text.decode())
+                arguments = {name: json.loads(words) for name, words in matches if not wanted or name in wanted}
             elif path.match("cts/scheduler/*/*") and path.parent.name in KINDS and (not wanted or path.stem in wanted):
                 place = folder / path.parent.name / path.name
                 place.parent.mkdir(parents=True, exist_ok=True)

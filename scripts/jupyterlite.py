@@ -1,4 +1,4 @@
-"""The site with its live lessons, built once for all tests; served so that it can ask no other server unseen."""
+"""Build the JupyterLite site for tests, and serve it while recording requests to other servers."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from scripts import ROOT
 REPORTS = "/what-was-asked-elsewhere"
 OWN = "'self' 'unsafe-inline' 'unsafe-eval' blob: data:"
 POLICY = f"default-src {OWN}; report-uri {REPORTS}"
-"""Sent with each file, so that it binds the page and all its workers: what they want from elsewhere is reported."""
+"""The content security policy that makes the page and its workers report external requests."""
 LOCK = "static/pyodide/pyodide-lock.json"
 STUBS = "stub-wheels"
 RUN_CELL = """async (source) => {
@@ -69,7 +69,7 @@ def copy_with_stubs(folder: Path, target: Path) -> Path:
 
 
 def build(out: Path) -> Path:
-    """The whole site but for the lessons to read, in a folder; returns that of the live lessons in it."""
+    """Build the site without the static lessons, and return the folder of the live lessons."""
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(out), "--live", "--lessons", ""]
     done = subprocess.run(command, capture_output=True, text=True)
     assert 0 == done.returncode, done.stdout[-2000:] + done.stderr[-2000:]
@@ -78,7 +78,7 @@ def build(out: Path) -> Path:
 
 @dataclass(slots=True)
 class ServedSite:
-    """Where it is served, the files that were sent, and what was asked of other servers."""
+    """The site's URL, the files served, and the requests made to other servers."""
 
     address: str = ""
     sent: list[Path] = field(default_factory=list)
@@ -118,12 +118,12 @@ class _Handler(SimpleHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
 
 class _Server(ThreadingHTTPServer):
     def handle_error(self, *_: object) -> None:
-        """A browser may hang up before it has all of an answer."""
+        """Ignore errors, as a browser may disconnect in the middle of a response."""
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""Whatever a stranger's configuration calls its things, a command that is offered does nothing but what it says."""
+"""Names in an untrusted configuration cannot inject anything into suggested commands."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from tests.support.malformed_cibs import TEXTS, document, group, primitive
 
 TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
-"""With it, bash tells the name of every program that a line would run, and runs none."""
+"""Makes bash print the name of every program that a line would run, without running any."""
 
 TABLES = [(kind, command) for kind, table in KINDS.items() for command in table if "{line}" not in command.low]
 
 
 def harmless(lines: Iterable[str]) -> None:
-    """Each is a line that a terminal only shows, and runs the tools of the cluster only."""
+    """Assert that each line has no control characters and runs only cluster tools."""
     require_program("bash")
     lines = list(lines)
     assert lines
@@ -78,7 +78,7 @@ def test_the_remedies(text: str) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_the_same_in_other_words(text: str) -> None:
-    """The elements of one configuration, named by a stranger, come and go."""
+    """Equivalent commands create and delete elements with malicious names safely."""
 
     def pair(tag: str) -> Element:
         return Element(

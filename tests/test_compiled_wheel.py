@@ -1,4 +1,4 @@
-"""The wheel with a compiled scheduler: it is built as the docs say, and decides what the pure one decides."""
+"""The compiled wheel builds as documented and schedules like the pure Python one."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ for path in sorted(Path(sys.argv[1]).glob("*.xml")):
 
 
 def decisions(package: Path) -> tuple[str, list[str]]:
-    """What kind of file the scheduler in a folder is, and what it decides for each CIB of the corpus."""
+    """Return the file type of the scheduler in a folder, and its result for each CIB of the corpus."""
     command = [sys.executable, "-c", DECIDE, str(ROOT / "tests" / "corpus")]
     environment = os.environ | {"PYTHONPATH": str(package), "PYTHONHASHSEED": "0"}
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=True, cwd=package)

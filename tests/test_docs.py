@@ -1,4 +1,4 @@
-"""The documentation: it is up to date, its links lead somewhere, and it becomes a site without a warning."""
+"""The documentation is up to date, has no broken links, and builds without warnings."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)")
 
 
 def test_what_is_modelled_is_up_to_date() -> None:
-    """Where it is not: ``python -m docs.generators.modelled``."""
-    assert modelled.PAGE.read_text(encoding="utf-8") == modelled.page()
+    """Regenerate with ``python -m docs.generators.modelled``."""
+    assert modelled.PAGE.read_text(encoding="utf-8") == modelled.render_page()
 
 
 @pytest.mark.conformance
@@ -44,7 +44,7 @@ def test_the_readme_tells_of_as_many_cases() -> None:
 
 
 def anchors(page: Path) -> set[str]:
-    """The headings of a page as links name them."""
+    """Return the headings of a page as links name them."""
     headings = re.findall(r"(?m)^#+ (.*)$", page.read_text(encoding="utf-8"))
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
@@ -70,7 +70,7 @@ def test_the_lessons_are_on_the_site_in_every_language() -> None:
 
 @pytest.mark.packaging
 def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> None:
-    """Sphinx takes no warning: a dead link, a page that cannot be read, a name in the API that is not there."""
+    """Sphinx warnings are errors: dead links, unreadable pages and missing API names."""
     pytest.importorskip("sphinx")
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(tmp_path / "site"), "--lessons", "06"]
     told = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
@@ -91,7 +91,7 @@ def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
 def test_every_module_that_is_named_is_there(page: Path) -> None:
-    """As a path from the project's root, from the package, or, where a page walks through one room, by its name."""
+    """A module may be named relative to the project root, to the package, or by its file name alone."""
     folders = ("hasim", "tests", "notebooks", "docs", "benchmarks", "binder", "scripts")
     known = [path.as_posix() for folder in folders for path in (ROOT / folder).rglob("*.py")]
     named = re.findall(r"`((?:[a-z_]+/)*[a-z_]+\.py)`", page.read_text(encoding="utf-8"))

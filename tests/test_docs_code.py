@@ -1,4 +1,4 @@
-"""What the pages tell to type can be typed: their Python runs, and `hasim` understands its commands.
+"""The Python examples in the documentation run, and `hasim` accepts the documented commands.
 
 `tests/test_faq.py` and `tests/pacemaker/agents` run the code of the pages that are left out here.
 """
@@ -23,14 +23,14 @@ READ = [page for page in PAGES if page.name not in ELSEWHERE]
 
 
 def blocks(page: Path) -> Iterator[str]:
-    """The code of a page, between fences or indented by four columns, in order."""
+    """Yield the code of a page, between fences or indented by four columns, in order."""
     text = page.read_text(encoding="utf-8")
     for fenced, indented in re.findall(r"(?ms)^```\w*\n(.*?)^```|^\n((?:^    [^\n]*\n|^\n(?=    ))+)", text):
         yield fenced or re.sub(r"(?m)^    ", "", indented)
 
 
 def is_python(block: str) -> bool:
-    """Whether a block is Python of ours."""
+    """Return whether a block is a hasim Python example."""
     return bool(re.search(r"(?m)^(from hasim|import hasim|session\.)", block))
 
 
@@ -43,7 +43,7 @@ WITH_PYTHON = [
 
 @pytest.mark.parametrize("page", WITH_PYTHON, ids=lambda page: page.stem)
 def test_the_python_of_a_page_runs(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """From the top to the bottom, beside a cluster's `cib.xml`, with a session as the lessons have it."""
+    """The blocks run in order, with a `cib.xml` and a session as in the lessons."""
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {"Session": Session, "session": Session("tutorial")}
     Path("cib.xml").write_text(names["session"].run("node1", "cibadmin -Q").stdout, encoding="utf-8")
@@ -52,7 +52,7 @@ def test_the_python_of_a_page_runs(page: Path, tmp_path: Path, monkeypatch: pyte
 
 
 def typed(page: Path) -> Iterator[list[str]]:
-    """The arguments of each `hasim` command of a page that is complete: its own, not a program's, and no synopsis."""
+    """Return the arguments of each `hasim` subcommand on a page, except simulated programs and synopses."""
     text = page.read_text(encoding="utf-8")
     lines = [line for block in blocks(page) for line in block.splitlines() if line.startswith("hasim ")]
     for line in [*lines, *re.findall(r"`(hasim [^`\[]+)`", text)]:
@@ -63,7 +63,7 @@ def typed(page: Path) -> Iterator[list[str]]:
 
 @pytest.mark.parametrize("page", [page for page in READ if any(typed(page))], ids=lambda page: page.stem)
 def test_the_commands_of_a_page_are_understood(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Where none of their files are, they miss these, and have nothing to say against how they were called."""
+    """The commands may fail on missing files, but not with a usage error."""
     monkeypatch.chdir(tmp_path)
     assert [] == [words for words in typed(page) if main(words) == USAGE]
 

@@ -1,10 +1,10 @@
-"""The questions that people ask most: five lines reproduce each, and the first line of the answer is the true cause."""
+"""Each FAQ entry is reproduced in five lines, and the first line of its answer names the true cause."""
 
 from __future__ import annotations
 
 import pytest
 
-from docs.generators.questions import QUESTIONS, TITLES, FaqEntry, page
+from docs.generators.questions import QUESTIONS, TITLES, FaqEntry, render_page
 from hasim.i18n import LANGUAGES
 from tests.support import ROOT
 
@@ -19,5 +19,5 @@ def test_the_first_line_is_the_true_cause(question: FaqEntry) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_pages_are_up_to_date(lang: str) -> None:
-    """Where they are not: ``python -m docs.generators.questions``."""
-    assert (ROOT / "docs" / f"{TITLES[lang][3]}.md").read_text(encoding="utf-8") == page(lang)
+    """Regenerate with ``python -m docs.generators.questions``."""
+    assert (ROOT / "docs" / f"{TITLES[lang][3]}.md").read_text(encoding="utf-8") == render_page(lang)

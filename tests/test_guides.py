@@ -1,4 +1,4 @@
-"""Clusters that public guides build can be built here with the commands that these guides give.
+"""The clusters of public guides can be built with the commands that those guides give.
 
 Each file in ``data/guides`` has the commands of one of them: ``node1# COMMAND`` is typed on a node (``all#`` on each),
 ``= TEXT`` has to be in the answer, ``! TEXT`` must not be, a failure is announced by ``? TEXT``. ``< FILE`` writes the
@@ -21,7 +21,7 @@ GUIDES = sorted((ROOT / "tests" / "data" / "guides").glob("*.txt"))
 
 
 class GuideRunner:
-    """Plays a guide line by line, and says where it went differently."""
+    """Runs a guide line by line and reports unexpected results."""
 
     def __init__(self, path: Path) -> None:
         text = path.read_text(encoding="utf-8")

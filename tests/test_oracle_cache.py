@@ -1,4 +1,4 @@
-"""Answers of real programs are remembered with all that they did, and asked for anew where anything is different."""
+"""The oracle cache replays a program's effects, and reruns it when any input differs."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from tests.support import oracle_cache
 
 @pytest.fixture(autouse=True)
 def memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> oracle_cache.OracleCache:
-    """An empty memory."""
+    """Provide an empty cache."""
     made = oracle_cache.OracleCache(tmp_path / "answers.sqlite")
     monkeypatch.setattr(oracle_cache, "memory", made)
     return made
 
 
 def ask(folder: Path, given: str, script: str = "") -> tuple[int, str, dict[str, str]]:
-    """Have a shell work in a folder with one file: its exit status, its words, and the files afterwards."""
+    """Run a shell in a folder with one file; return its exit status, its output and the resulting files."""
     folder.mkdir()
     (folder / "given").write_text(given, encoding="utf-8")
     line = script or 'cat given; pwd; date +%N; date +%N > "$PWD/made"; echo "$PWD" > where; rm given; exit 3'

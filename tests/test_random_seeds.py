@@ -1,4 +1,4 @@
-"""Drawn tests draw the same on every day: a change is never red by chance."""
+"""Randomized tests use fixed seeds, so that they never fail by chance."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.cib_strategies import make_settings
 
 
 def drawn() -> list[tuple[int, str]]:
-    """Some hundreds of numbers and texts."""
+    """Draw a few hundred numbers and strings."""
     found: list[tuple[int, str]] = []
 
     @make_settings(500)

@@ -1,4 +1,4 @@
-"""What a release says of itself agrees with itself."""
+"""The release metadata is consistent."""
 
 from __future__ import annotations
 

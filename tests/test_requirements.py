@@ -1,4 +1,4 @@
-"""What is imported is declared: a package that only came along with another one may be gone tomorrow."""
+"""Every imported distribution is a declared dependency, not only a transitive one."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ from tests.support import ROOT
 pytestmark = pytest.mark.packaging
 
 REAL = {"crmsh", "pcs"}
-"""What scripts import that run in the Python of a real program."""
+"""The imports of scripts that run under a real program's Python."""
 NAME = re.compile(r"[\w.-]+")
 
 
 def canonical(name: str) -> str:
-    """One spelling of a distribution's name, as package indexes compare them."""
+    """Return one spelling of a distribution's name, as package indexes compare them."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
 def declared(*extras: str) -> set[str]:
-    """The distributions that pyproject.toml asks for, at run time and with these extras."""
+    """Return the distributions that pyproject.toml asks for, at run time and with these extras."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     wanted = [*project["dependencies"]]
     for extra in extras:
@@ -37,7 +37,7 @@ def declared(*extras: str) -> set[str]:
 
 
 def imported(path: Path) -> Iterator[str]:
-    """The top-level names that a file imports, wherever in it; those that a test would skip without count too."""
+    """Return the top-level names that a file imports anywhere, including through ``importorskip``."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
             yield from (alias.name.partition(".")[0] for alias in node.names)
@@ -48,7 +48,7 @@ def imported(path: Path) -> Iterator[str]:
 
 
 def is_ours(name: str, importer: Path) -> bool:
-    """Whether it lies in this project: at its top, or beside the file that imports it, as scripts do."""
+    """Return whether a module is part of this project: at its root, or next to the importing script."""
     return (ROOT / name).is_dir() or importer.with_name(f"{name}.py").exists()
 
 
@@ -59,7 +59,7 @@ def distributions() -> dict[str, set[str]]:
 
 
 def undeclared(folder: str, *extras: str) -> list[str]:
-    """FILE: NAME for each import that is neither Python's, nor ours, nor of a declared distribution."""
+    """Return ``FILE: NAME`` for each import that is not from the standard library, this project or a dependency."""
     at_hand = declared(*extras)
     return [
         f"{path.relative_to(ROOT).as_posix()}: {name}"

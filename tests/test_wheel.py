@@ -1,4 +1,4 @@
-"""The wheel brings everything: it is built, installed outside the tree, and finds its lessons there."""
+"""The wheel builds, installs outside the source tree, and includes its lessons."""
 
 from __future__ import annotations
 
@@ -112,7 +112,7 @@ def test_an_empty_environment_gets_the_lessons_and_serves_them(wheel: Path, tmp_
 
 
 def answer(address: str, server: subprocess.Popen[bytes], log: Path) -> dict[str, dict[str, list[dict[str, str]]]]:
-    """What the server says, as soon as it says something."""
+    """Poll the server and return its first response."""
     for _ in range(600):
         try:
             with urllib.request.urlopen(address, timeout=10) as found:

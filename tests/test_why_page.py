@@ -1,4 +1,4 @@
-"""The code of docs/why.md prints what stands below it."""
+"""The examples in docs/why.md print the output shown below them."""
 
 from __future__ import annotations
 

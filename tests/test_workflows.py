@@ -1,4 +1,4 @@
-"""What GitHub is asked to do: the files have their form, and every command in them exists here."""
+"""The GitHub workflows are well-formed and use only commands that exist."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ FORMS = {
     "vendor.github-issue-config": [CHOOSER],
 }
 RUNNER = {"awk", "bash", "cd", "docker", "echo", "exit", "gh", "git", "grep", "python", "python3", "test", "zip"}
-"""The programs of GitHub's machines that the workflows use."""
+"""The programs of GitHub's runners that the workflows use."""
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -40,13 +40,13 @@ def test_the_files_have_the_form_that_github_reads(form: str) -> None:
 
 
 def jobs(path: Path) -> dict[str, Any]:
-    """The jobs of a workflow, by name."""
+    """Return the jobs of a workflow, by name."""
     found: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))["jobs"]
     return found
 
 
 def commands(path: Path) -> Iterator[list[str]]:
-    """The words of each simple command that a workflow runs."""
+    """Yield the words of each simple command that a workflow runs."""
     for job in jobs(path).values():
         for step in job["steps"]:
             for line in re.sub(r"\\\n\s*", " ", step.get("run", "")).splitlines():
@@ -59,7 +59,7 @@ def commands(path: Path) -> Iterator[list[str]]:
 
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.stem)
 def test_every_command_is_there(path: Path) -> None:
-    """The runner's programs; scripts and files of this project, with options that they know."""
+    """Each command is a runner program, or a project script with valid options."""
     pytest.importorskip("sphinx")  # docs/build.py imports it
     for words in commands(path):
         if "=" in words[0]:
@@ -74,7 +74,7 @@ def test_every_command_is_there(path: Path) -> None:
 
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.stem)
 def test_no_job_may_do_more_than_it_needs_or_run_for_ever(path: Path) -> None:
-    """What may write says so itself; whose copy it is comes from where it runs."""
+    """Jobs declare their own write permissions and timeouts, and the repository name is not hard-coded."""
     text = path.read_text(encoding="utf-8")
     assert "permissions" in yaml.safe_load(text)
     assert all("timeout-minutes" in job for job in jobs(path).values())

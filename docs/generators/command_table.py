@@ -25,32 +25,32 @@ the definitions that also serve parsing, help and completion: `python -m docs.ge
 """
 
 
-def page() -> str:
-    """The whole page."""
+def render_page() -> str:
+    """Return the whole page."""
     import_module("hasim.tools.shell_runner")  # which knows of the programs of the system
     return "\n".join(
-        [HEAD, *_overview(), *(line for each in list_tools() for line in _tool(each)), *_crm(), *_pcs(), *_others()]
+        [HEAD, *_overview(), *(line for spec in list_tools() for line in _tool(spec)), *_crm(), *_pcs(), *_others()]
     )
 
 
 def _overview() -> Iterator[str]:
     yield from ("## Tools", "", "| tool | options | of these refused | |", "|---|---:|---:|---|")
-    for each in list_tools():
-        refused = sum(not option.modelled for option in each.options)
-        yield f"| [`{each.name}`](#{each.name}) | {len(each.options)} | {refused} | {each.summary} |"
+    for spec in list_tools():
+        refused = sum(not option.modelled for option in spec.options)
+        yield f"| [`{spec.name}`](#{spec.name}) | {len(spec.options)} | {refused} | {spec.summary} |"
     yield ""
 
 
-def _tool(each: ToolSpec) -> Iterator[str]:
-    yield from (f"### {each.name}", "", each.summary, "", "| option | supported | |", "|---|---|---|")
-    yield from (_row(option) for option in each.options)
+def _tool(spec: ToolSpec) -> Iterator[str]:
+    yield from (f"### {spec.name}", "", spec.summary, "", "| option | supported | |", "|---|---|---|")
+    yield from (_row(option) for option in spec.options)
     yield ""
 
 
 def _row(option: Option) -> str:
     value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
     short = [f"-{option.short}"] if option.short else []
-    spellings = ", ".join(f"`{each}`" for each in (*short, *(f"--{long}{value}" for long in option.spellings)))
+    spellings = ", ".join(f"`{spelling}`" for spelling in (*short, *(f"--{long}{value}" for long in option.spellings)))
     return f"| {spellings} | {_how(option)} | {option.help if option.modelled else ''} |"
 
 
@@ -65,8 +65,8 @@ def _crm() -> Iterator[str]:
 
 
 def _level(level: CommandLevel, path: str) -> Iterator[str]:
-    for name, each in sorted(level.commands.items()):
-        yield _crm_row(each, f"{path} {name}")
+    for name, command in sorted(level.commands.items()):
+        yield _crm_row(command, f"{path} {name}")
     for name, below in sorted(level.levels.items()):
         yield from _level(below, f"{path} {name}")
 
@@ -81,22 +81,24 @@ def _crm_row(command: CrmCommand, path: str) -> str:
 def _pcs() -> Iterator[str]:
     yield from ("## pcs", "", "| command | supported | |", "|---|---|---|")
     for noun in NOUNS:
-        for each in sorted(list_commands(noun), key=lambda each: each.path):
-            words = " ".join(word for word in each.path if word != "*")
-            options = [name for name in each.options if name not in ("-f", "--wait") and name not in each.arguments]
-            typed = " ".join(["pcs", words, each.arguments, *(f"[{name}]" for name in options)]).replace("|", "\\|")
-            text = " ".join(each.help.split()).replace("|", "\\|")
-            yield f"| `{' '.join(typed.split())}` | {'yes' if each.modelled else '**no**'} | {text} |"
+        for command in sorted(list_commands(noun), key=lambda command: command.path):
+            words = " ".join(word for word in command.path if word != "*")
+            options = [
+                name for name in command.options if name not in ("-f", "--wait") and name not in command.arguments
+            ]
+            typed = " ".join(["pcs", words, command.arguments, *(f"[{name}]" for name in options)]).replace("|", "\\|")
+            text = " ".join(command.help.split()).replace("|", "\\|")
+            yield f"| `{' '.join(typed.split())}` | {'yes' if command.modelled else '**no**'} | {text} |"
     for noun in NOT_MODELLED:
         yield f"| `pcs {noun} ...` | **no** | |"
     yield ""
 
 
 def _others() -> Iterator[str]:
-    known = {each.name for each in list_tools()} | {"crm", "pcs"}
+    known = {spec.name for spec in list_tools()} | {"crm", "pcs"}
     others = ", ".join(f"`{name}`" for name in list_programs() if name not in known)
     yield from ("## Other programs", "", others, "")
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
+    PAGE.write_text(render_page(), encoding="utf-8")

@@ -25,8 +25,8 @@ docs.generators.corosync_page`.
 """
 
 
-def page() -> str:
-    """The whole page."""
+def render_page() -> str:
+    """Return the whole page."""
     return HEAD + "".join(f"{row}\n" for row in _rows())
 
 
@@ -45,4 +45,4 @@ def _when(key: ConfKey) -> str:
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
+    PAGE.write_text(render_page(), encoding="utf-8")

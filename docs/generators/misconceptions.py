@@ -11,8 +11,8 @@ HEADS = {"en": "| exercise | misconception | the hint |", "ja": "| 演習 | 誤�
 PLACE = re.compile(r"(<!-- misconceptions -->\n).*?(<!-- /misconceptions -->)", re.DOTALL)
 
 
-def table(lang: str) -> str:
-    """A row for each misconception: the exercise, its name, the hint."""
+def render_table(lang: str) -> str:
+    """Return the table of misconceptions, with the exercise, name and hint of each."""
     rows = [
         f"| `{exercise.name}` | `{mistake.name}` | {mistake.hint.render(lang)} |"
         for exercise in load_exercises().values()
@@ -21,11 +21,11 @@ def table(lang: str) -> str:
     return "\n".join([HEADS[lang], "|---|---|---|", *rows, ""])
 
 
-def guide(text: str, lang: str) -> str:
-    """The guide with the table as it should be."""
-    return PLACE.sub(lambda found: f"{found[1]}\n{table(lang)}\n{found[2]}", text)
+def render_guide(text: str, lang: str) -> str:
+    """Return the guide with an updated table."""
+    return PLACE.sub(lambda match: f"{match[1]}\n{render_table(lang)}\n{match[2]}", text)
 
 
 if __name__ == "__main__":
     for lang, path in GUIDES.items():
-        path.write_text(guide(path.read_text(encoding="utf-8"), lang), encoding="utf-8")
+        path.write_text(render_guide(path.read_text(encoding="utf-8"), lang), encoding="utf-8")

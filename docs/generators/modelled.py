@@ -111,25 +111,25 @@ Besides, these are refused where they are met (`…` stands for what was typed):
 """
 
 
-def page() -> str:
-    """The whole page."""
+def render_page() -> str:
+    """Return the whole page."""
     return "".join(
         [
-            *(HEAD, *_suite(), AFTER_SUITE, *_listed(_refusals("pacemaker"))),
+            *(HEAD, *_suite(), AFTER_SUITE, *_listed(_collect_unsupported("pacemaker"))),
             *(WORLD, *_agents(), FENCING.format(names=", ".join(f"`{name}`" for name in FENCE_AGENTS)), *_intake()),
-            *(COMMANDS, *_commands(), NAMED, *_listed(_refusals("tools", "linux", elements=True))),
+            *(COMMANDS, *_commands(), NAMED, *_listed(_collect_unsupported("tools", "linux", elements=True))),
         ]
     )
 
 
 def _suite() -> Iterator[str]:
     right = load_baseline()
-    for tier, what in TIERS.items():
-        yield f"| {what} | {len(right[tier])} | {len(cases())} |\n"
+    for tier, description in TIERS.items():
+        yield f"| {description} | {len(right[tier])} | {len(cases())} |\n"
 
 
 def cases() -> set[str]:
-    """The cases of the suite, as far as they are right in anything."""
+    """Return the suite cases that pass at least one check."""
     return {name for names in load_baseline().values() for name in names}
 
 
@@ -137,42 +137,42 @@ def _listed(lines: Iterator[str]) -> Iterator[str]:
     yield from (f"* {line}\n" for line in sorted(set(lines)) if re.search(r"\w{3}", line))
 
 
-def _refusals(*rooms: str, elements: bool = False) -> Iterator[str]:
-    """What is handed to `Unsupported` in the modules of some rooms, perhaps with the element that it is about."""
-    for path in (each for room in rooms for each in sorted((PACKAGE / room).rglob("*.py"))):
+def _collect_unsupported(*rooms: str, elements: bool = False) -> Iterator[str]:
+    """Collect the arguments of `Unsupported` in the given packages, with the element concerned if there is one."""
+    for path in (path for room in rooms for path in sorted((PACKAGE / room).rglob("*.py"))):
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Unsupported":
                 yield _feature(node.args[0]) + "".join(map(_element, node.args[1:2] if elements else []))
 
 
 def _feature(argument: ast.expr) -> str:
-    """The words of a text; … for what is put into it, and for all that are made elsewhere."""
+    """Return the text of a string expression, with … for interpolated and non-literal parts."""
     parts = argument.values if isinstance(argument, ast.JoinedStr) else [argument]
     return "".join(str(part.value) if isinstance(part, ast.Constant) else "…" for part in parts)
 
 
 def _element(argument: ast.expr) -> str:
-    """The element that the refusal is about, where a command is refused for this one only."""
+    """Return the element to which a refusal is limited, if any."""
     return " of a bundle" if isinstance(argument, ast.Constant) and argument.value == "bundle" else ""
 
 
 def _agents() -> Iterator[str]:
     import_module("hasim.pacemaker.agents.all")
-    told: dict[str, list[str]] = {}
+    descriptions: dict[str, list[str]] = {}
     compared = Counter(f"ocf:heartbeat:{case.agent}" for case in CASES)
-    own = {name: one for name, one in list_agents().items() if type(one).__module__.startswith("hasim.")}
-    for name, agent in sorted(own.items()):
+    agents = {name: agent for name, agent in list_agents().items() if type(agent).__module__.startswith("hasim.")}
+    for name, agent in sorted(agents.items()):
         if ":" in name and not name.startswith("stonith:"):
-            told.setdefault(_said(type(agent)), []).append(name)
-    for text, names in told.items():
+            descriptions.setdefault(_get_summary(type(agent)), []).append(name)
+    for text, names in descriptions.items():
         count = sum(compared[name] for name in names)
         yield f"| {', '.join(f'`{name}`' for name in names)} | {text} | {f'{count} actions' if count else ''} |\n"
 
 
-def _said(kind: type) -> str:
-    """What the class says of itself; where that is no more than its name, what its module says."""
-    own = (getdoc(kind) or "").partition("\n")[0]
-    text = own.partition(": ")[2] if own.startswith("ocf:") else own
+def _get_summary(kind: type) -> str:
+    """Return the class's summary, or the module's if the former only repeats the name."""
+    summary = (getdoc(kind) or "").partition("\n")[0]
+    text = summary.partition(": ")[2] if summary.startswith("ocf:") else summary
     text = text or (import_module(kind.__module__).__doc__ or "").partition("\n")[0].partition(": ")[2]
     return f"{text[:1].upper()}{text[1:]}"
 
@@ -190,22 +190,22 @@ def _intake() -> Iterator[str]:
 
 
 def _commands() -> Iterator[str]:
-    for each in list_tools():
-        yield _counted(each.name, [option.modelled for option in each.options], "options")
+    for spec in list_tools():
+        yield _counted(spec.name, [option.modelled for option in spec.options], "options")
     yield _counted("crm", list(_modelled(CRM)), "commands")
-    pcs = [each.modelled for noun in NOUNS for each in list_commands(noun)]
+    pcs = [command.modelled for noun in NOUNS for command in list_commands(noun)]
     yield _counted("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
 
 
 def _modelled(level: CommandLevel) -> Iterator[bool]:
-    yield from (each.modelled for each in level.commands.values())
+    yield from (command.modelled for command in level.commands.values())
     for below in level.levels.values():
         yield from _modelled(below)
 
 
-def _counted(name: str, modelled: list[bool], what: str) -> str:
-    return f"| [`{name}`](commands.md#{name}) | {len(modelled)} {what} | {modelled.count(False)} |\n"
+def _counted(name: str, modelled: list[bool], description: str) -> str:
+    return f"| [`{name}`](commands.md#{name}) | {len(modelled)} {description} | {modelled.count(False)} |\n"
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
+    PAGE.write_text(render_page(), encoding="utf-8")

@@ -1,4 +1,4 @@
-"""All options of all programs with what becomes of them, read from their definitions.
+"""Classify the options of every program as effective, ignored or unsupported.
 
 ``python -m docs.generators.option_specs`` writes the table of those without effect into docs/no-effect.md.
 """
@@ -19,12 +19,12 @@ from hasim.tools.pcs.command_registry import NOUNS, list_commands
 from hasim.tools.tool_registry import list_tools
 from scripts import ROOT
 
-__all__ = ["PAGE", "PCS_IDLE", "OptionSummary", "page", "specs", "unread_by_pcs"]
+__all__ = ["PAGE", "PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_page"]
 
 
 @dataclass(frozen=True)
 class OptionSummary:
-    """One program's options: those that do something, those without effect, those refused. ``=`` marks a value."""
+    """A program's effective, ignored and unsupported options; ``=`` marks one that takes a value."""
 
     program: str
     options: tuple[str, ...]
@@ -33,16 +33,16 @@ class OptionSummary:
 
 
 @cache
-def specs() -> tuple[OptionSummary, ...]:
-    """Every program's, by name."""
-    found = [*_tools(), _spec("crm", CRM_OPTIONS), *_base_system()]
-    return tuple(sorted(found, key=lambda each: each.program))
+def list_option_summaries() -> tuple[OptionSummary, ...]:
+    """Return the summaries of all programs, by name."""
+    summaries = [*_tools(), _spec("crm", CRM_OPTIONS), *_base_system()]
+    return tuple(sorted(summaries, key=lambda summary: summary.program))
 
 
 def _tools() -> Iterator[OptionSummary]:
-    """The cluster's tools, from their definitions."""
-    for each in list_tools():
-        yield _spec(each.name, each.options)
+    """Yield the cluster's tools, from their definitions."""
+    for spec in list_tools():
+        yield _spec(spec.name, spec.options)
 
 
 def _spec(program: str, options: Iterable[Option]) -> OptionSummary:
@@ -60,7 +60,7 @@ def _typed(option: Option) -> str:
 
 
 def _base_system() -> Iterator[OptionSummary]:
-    """The programs of the base system, whose options stand in calls of ``getopt``."""
+    """Summarize the base system programs by reading their ``getopt`` calls."""
     folder = Path(hasim.linux.programs.__file__).parent
     for path in sorted(folder.rglob("*.py")):
         yield from _in_module(ast.parse(path.read_text(encoding="utf-8")))
@@ -80,7 +80,7 @@ def _in_module(tree: ast.Module) -> Iterator[OptionSummary]:
     for call in ast.walk(tree):
         if isinstance(call, ast.Call) and isinstance(call.func, ast.Name) and call.func.id == "getopt":
             given = call.args[0], *call.args[2:], *call.keywords
-            read = [part for each in given for part in ast.walk(each)]
+            read = [part for option in given for part in ast.walk(option)]
             names = {part.id for part in read if isinstance(part, ast.Name)}
             if names - constants.keys() or any(isinstance(part, ast.JoinedStr) for part in read):
                 continue  # one call for many programs, such as those of LVM
@@ -101,7 +101,7 @@ def _in_module(tree: ast.Module) -> Iterator[OptionSummary]:
             ]
             yield OptionSummary(
                 str(value(call.args[0])),
-                (*short, *(each.rstrip("?") for each in long)),
+                (*short, *(option.rstrip("?") for option in long)),
                 *(tuple(str(named.get(kind, "")).split()) for kind in ("idle", "refused")),
             )
 
@@ -117,21 +117,23 @@ PCS_IDLE = {
     "--token": "root is known on every host",
     "-u": "root is known on every host",
 }
-"""Options of pcs that are taken and change nothing, and why."""
+"""The pcs options that are accepted but ignored, with the reason."""
 
 
-def unread_by_pcs() -> set[str]:
-    """The options that some command of pcs takes and no code of it ever asks for."""
+def find_unread_pcs_options() -> set[str]:
+    """Return the options that a pcs command accepts but never reads."""
     read: set[str] = set()
     for path in Path(hasim.tools.pcs.__file__).parent.rglob("*.py"):
         tree = ast.parse(path.read_text(encoding="utf-8"))
         defined: set[int] = set()
         for node in ast.walk(tree):
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in ("command", "Option"):
-                defined |= {id(each) for each in ast.walk(node)}
-        constants = (each for each in ast.walk(tree) if isinstance(each, ast.Constant) and id(each) not in defined)
-        read |= {each.value for each in constants if isinstance(each.value, str)}
-    taken = {option for noun in NOUNS for each in list_commands(noun) if each.modelled for option in each.options}
+                defined |= {id(child) for child in ast.walk(node)}
+        constants = (child for child in ast.walk(tree) if isinstance(child, ast.Constant) and id(child) not in defined)
+        read |= {constant.value for constant in constants if isinstance(constant.value, str)}
+    taken = {
+        option for noun in NOUNS for command in list_commands(noun) if command.modelled for option in command.options
+    }
     return taken - read
 
 
@@ -139,17 +141,20 @@ PAGE = ROOT / "docs" / "no-effect.md"
 _BEGIN, _END = "<!-- options, generated: python -m docs.generators.option_specs -->", "<!-- end of options -->"
 
 
-def page() -> str:
-    """The page with the table of options brought up to date."""
+def render_page() -> str:
+    """Return the page with the table of options brought up to date."""
     before, _, rest = PAGE.read_text(encoding="utf-8").partition(_BEGIN)
     _, _, after = rest.partition(_END)
-    rows = [f"| `{each.program}` | {', '.join(f'`{_dashed(name)}`' for name in each.idle)} |" for each in _with_idle()]
+    rows = [
+        f"| `{summary.program}` | {', '.join(f'`{_dashed(name)}`' for name in summary.idle)} |"
+        for summary in _with_idle()
+    ]
     rows += [f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(PCS_IDLE))} |"]
     return "\n".join([before + _BEGIN, "", "| program | options |", "|---|---|", *rows, "", _END + after])
 
 
 def _with_idle() -> list[OptionSummary]:
-    return [each for each in specs() if each.idle]
+    return [summary for summary in list_option_summaries() if summary.idle]
 
 
 def _dashed(name: str) -> str:
@@ -158,4 +163,4 @@ def _dashed(name: str) -> str:
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
+    PAGE.write_text(render_page(), encoding="utf-8")

@@ -1,8 +1,7 @@
-"""The questions that people ask most about a cluster, each with a few lines that reproduce it.
+"""Frequently asked questions about a cluster, each with a short reproduction.
 
-`python -m docs.generators.questions` writes the pages ``docs/questions.md`` and ``docs/questions-ja.md``;
-tests/test_faq.py
-holds them up to date and the answers to what is true.
+`python -m docs.generators.questions` writes ``docs/questions.md`` and ``docs/questions-ja.md``. tests/test_faq.py
+checks that they are current and that the answers are correct.
 """
 
 from __future__ import annotations
@@ -22,10 +21,10 @@ BOARDS = (
 
 @dataclass(frozen=True, slots=True)
 class FaqEntry:
-    """One question. `configure` are crm statements, `steps` lines of Python, `about` what is asked about.
+    """One question, reproduced by the crm statements in `configure` and the Python lines in `steps`.
 
-    `true` must stand in the first line of the answer: how that is known is said in `source`. `en` and `ja` are the
-    question and what is behind it.
+    `about` is its subject. `true` must appear in the first line of the answer, and `source` is the evidence for it.
+    `en` and `ja` hold the question and its background.
     """
 
     en: tuple[str, str]
@@ -38,7 +37,7 @@ class FaqEntry:
 
     def code(self, lang: str) -> str:
         """At most five lines that reproduce it."""
-        statements = "\\n".join(each.replace('"', '\\"') for each in self.configure)
+        statements = "\\n".join(statement.replace('"', '\\"') for statement in self.configure)
         spoken = ', lang="ja"' if lang == "ja" else ""
         return "\n".join(
             (
@@ -50,7 +49,7 @@ class FaqEntry:
         )
 
     def answer(self, lang: str) -> str:
-        """What the lines print."""
+        """Run the reproduction and return its output."""
         printed = io.StringIO()
         with contextlib.redirect_stdout(printed):
             exec(compile(self.code(lang), self.en[0], "exec"), {})
@@ -61,7 +60,7 @@ SETTLE = "session.settle()"
 
 
 def typed(line: str, node: str = "node1") -> str:
-    """A command, and time for it to take effect."""
+    """Return the code that runs a command and lets it take effect."""
     return f"session.settle(); session.run({node!r}, {line!r}); session.settle()".replace("'", '"')
 
 
@@ -539,19 +538,19 @@ TITLES = {
 }
 
 
-def page(lang: str) -> str:
-    """The whole page in a language."""
+def render_page(lang: str) -> str:
+    """Return the whole page in a language."""
     title, intro, known, _ = TITLES[lang]
     parts = [f"<!-- made by python -m docs.generators.questions -->\n# {title}\n\n{intro}\n"]
-    for each in QUESTIONS:
-        asked, behind = getattr(each, lang)
-        code, answer = each.code(lang), each.answer(lang).rstrip()
+    for entry in QUESTIONS:
+        question, behind = getattr(entry, lang)
+        code, answer = entry.code(lang), entry.answer(lang).rstrip()
         parts.append(
-            f"## {asked}\n\n{behind}\n\n```python\n{code}\n```\n\n```\n{answer}\n```\n\n{known}: {each.source}.\n"
+            f"## {question}\n\n{behind}\n\n```python\n{code}\n```\n\n```\n{answer}\n```\n\n{known}: {entry.source}.\n"
         )
     return "\n".join(parts)
 
 
 if __name__ == "__main__":
     for language in TITLES:
-        (ROOT / "docs" / f"{TITLES[language][3]}.md").write_text(page(language), encoding="utf-8")
+        (ROOT / "docs" / f"{TITLES[language][3]}.md").write_text(render_page(language), encoding="utf-8")

@@ -1,4 +1,4 @@
-"""A picture of the first lesson after the failover.
+"""Take a screenshot of the first lesson after the failover.
 
 python -m docs.generators.screenshot lesson.png [en|ja]
 """
@@ -29,7 +29,7 @@ SHOW = """async (id) => {
 
 
 def main() -> None:
-    """Run the lesson up to the failover and photograph it."""
+    """Run the lesson up to the failover and take the screenshot."""
     target = Path(sys.argv[1])
     lang = sys.argv[2] if len(sys.argv) > 2 else "en"
     with tempfile.TemporaryDirectory() as name:
@@ -42,7 +42,7 @@ def main() -> None:
 
 
 def photograph(page: Any, target: Path) -> None:
-    """The text of the lesson with the cluster beside it."""
+    """Capture the lesson text with the cluster view beside it."""
     page.emulate_media(reduced_motion="reduce")
     page.evaluate(RUN_TO, LAST)
     page.wait_for_function(browser.READY)

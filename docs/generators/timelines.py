@@ -49,10 +49,9 @@ they first join and never changed: the DC's came last in most of the starts that
 
 @dataclass(frozen=True, slots=True)
 class TimelineEvent:
-    """A visible event: what it is, and when it was recorded, in seconds since the trigger.
+    """An observable event and its recorded time, in seconds since the trigger.
 
-    `least` and `most` bound the seconds from the event `since` (an earlier one of the same course, by its words) or
-    from the trigger to this one.
+    `least` and `most` bound its delay after the earlier event labelled `since`, or else after the trigger.
     """
 
     what: str
@@ -64,7 +63,7 @@ class TimelineEvent:
 
 @dataclass(frozen=True, slots=True)
 class IncidentTimeline:
-    """A recorded incident: how it comes about, what triggers it, and what was seen, in order."""
+    """A recorded incident: its set-up, its trigger, and the observed events in order."""
 
     step: str
     title: str
@@ -72,7 +71,7 @@ class IncidentTimeline:
     trigger: Data
     sights: Sequence[TimelineEvent]
     strict: bool = True
-    """Whether the order of all events counts; else only each node's own."""
+    """Whether the global order of events is checked, or only the order on each node."""
 
 
 def web_on_node2() -> list[Data]:
@@ -86,7 +85,7 @@ def web_on_node2() -> list[Data]:
 
 
 def without_two_node() -> list[Data]:
-    """The quorum of two of two, kept by stopping everything without it."""
+    """Disable two_node, so that quorum needs both votes and everything stops without it."""
     edits = [{"at": node, "run": f"sed -i 's/two_node: 1/two_node: 0/' {CONF}"} for node in ("node1", "node2")]
     stops = [{"at": node, "run": "systemctl stop pacemaker corosync"} for node in ("node1", "node2")]
     starts = [{"at": node, "run": "systemctl start pacemaker"} for node in ("node1", "node2")]
@@ -103,7 +102,7 @@ LOST_2 = "node1 sees node2 lost"
 LOST_1 = "node2 sees node1 lost"
 LEAD_2 = "node2 is elected DC"
 
-COURSES = (
+TIMELINES = (
     IncidentTimeline(
         "13",
         "the third kill of the web server on node1: failover",
@@ -257,11 +256,11 @@ COURSES = (
         strict=False,
     ),
 )
-"""Ranges are those of many runs of the real cluster, with a margin for a machine without load."""
+"""The ranges cover many runs of the real cluster, with a margin for an idle machine."""
 
 
-def words(record: EventRecord) -> list[str]:
-    """How the table calls what a record tells."""
+def format_label(record: EventRecord) -> list[str]:
+    """Return the table labels of a record."""
     node = record.node
     match record:
         case MonitorFailureRecord():
@@ -278,8 +277,8 @@ def words(record: EventRecord) -> list[str]:
         case AttributeRecord():
             return [f"{record.name} of {node}: {record.value}"]
         case MembershipRecord():
-            gone = [f"{node} sees {each} lost" for each in record.left]
-            return gone + [f"{node} sees {each} join" for each in record.joined]
+            lost = [f"{node} sees {peer} lost" for peer in record.left]
+            return lost + [f"{node} sees {peer} join" for peer in record.joined]
         case DcElectionRecord():
             return [f"{record.dc} is elected DC"]
         case JoinRecord():
@@ -289,27 +288,27 @@ def words(record: EventRecord) -> list[str]:
     return []
 
 
-def play(course: IncidentTimeline) -> dict[str, float]:
-    """The simulated seconds since the trigger of everything visible, in order of time; the first of each kind."""
+def simulate(course: IncidentTimeline) -> dict[str, float]:
+    """Simulate an incident and return the first time of each observable event, in seconds since the trigger."""
     session = Session("tutorial")
     for data in course.begin:
         session.apply(data)
     begun = session.world.time
     steps = [session.apply(course.trigger), session.apply(SETTLE)]
-    found: dict[str, float] = {}
+    times: dict[str, float] = {}
     for record in (record for step in steps for record in step.records):
-        for what in words(record):
-            found.setdefault(what, (record.time - begun) / 1000)
-    return found
+        for label in format_label(record):
+            times.setdefault(label, (record.time - begun) / 1000)
+    return times
 
 
-def lines() -> Iterator[str]:
-    """The Markdown of ``docs/timelines.md``."""
+def render_lines() -> Iterator[str]:
+    """Yield the Markdown of ``docs/timelines.md``."""
     yield "# Real and simulated courses of events"
     yield ""
     yield from wrap(INTRODUCTION, 118)
-    for course in COURSES:
-        found = play(course)
+    for course in TIMELINES:
+        times = simulate(course)
         yield ""
         yield f"## {course.step}: {course.title}"
         yield ""
@@ -317,9 +316,9 @@ def lines() -> Iterator[str]:
         yield "|---|---:|---:|---|"
         for sight in course.sights:
             after = f" after “{sight.since}”" if sight.since else ""
-            simulated = f"{found[sight.what]:.2f}" if sight.what in found else "never"
+            simulated = f"{times[sight.what]:.2f}" if sight.what in times else "never"
             yield f"| {sight.what} | {sight.recorded:.2f} | {simulated} | {sight.least:g} to {sight.most:g}{after} |"
 
 
 if __name__ == "__main__":
-    print("\n".join(lines()))
+    print("\n".join(render_lines()))

@@ -1,4 +1,4 @@
-"""Cluster access without a cluster: a CIB held as text (`CIB_file`), and a few files kept in memory.
+"""Cluster access backed by a CIB file (`CIB_file`) and an in-memory file store.
 
 Nothing here reads or writes the real file system: the caller reads files before and writes them afterwards.
 """
@@ -24,7 +24,7 @@ class MemoryFiles:
         self.changed: set[str] = set()
 
     def read(self, path: str) -> str:
-        """The file's text."""
+        """Return the file's text."""
         if path not in self._files:
             raise FileNotFoundError(path)
         return self._files[path]
@@ -39,21 +39,21 @@ class MemoryFiles:
         self.write(path, self._files.get(path, "") + text)
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a directory of that name."""
+        """Return whether there is a file or a directory of that name."""
         return path in self._files or self.is_dir(path)
 
     def is_dir(self, path: str) -> bool:
-        """A directory is whatever has a file below it."""
+        """Return whether any file exists below this path."""
         prefix = path.rstrip("/") + "/"
         return any(name.startswith(prefix) for name in self._files)
 
     def listdir(self, path: str) -> list[str]:
-        """The names in a directory, sorted."""
+        """Return the names in a directory, sorted."""
         prefix = path.rstrip("/") + "/"
-        found = {name[len(prefix) :].split("/")[0] for name in self._files if name.startswith(prefix)}
-        if not found:
+        names = {name[len(prefix) :].split("/")[0] for name in self._files if name.startswith(prefix)}
+        if not names:
             raise FileNotFoundError(path)
-        return sorted(found)
+        return sorted(names)
 
     def remove(self, path: str) -> None:
         """Delete a file."""
@@ -64,7 +64,7 @@ class MemoryFiles:
 
 
 def bump_version(old: Cib, new: Cib) -> Cib:
-    """`new` with the version that the CIB manager gives it when it replaces `old`; `old` itself if they are equal.
+    """Return `new` with the version that the CIB manager assigns when it replaces `old`, or `old` if they are equal.
 
     A change of the configuration raises epoch and sets num_updates to 0; a change of status alone raises num_updates.
     If `new` already has a higher version than that, it keeps its own.
@@ -104,7 +104,7 @@ class CibFile:
         return self._cib.text() if self.changed else self._read
 
     def query(self) -> Cib:
-        """The CIB."""
+        """Return the CIB."""
         return self._cib
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:

@@ -57,7 +57,7 @@ class Completion:
 
 @dataclass(frozen=True, slots=True)
 class CompletionSource:
-    """The node where the line is typed, and the world that the node belongs to."""
+    """The node on which a line is completed, and its world."""
 
     world: World
     node: str
@@ -80,42 +80,46 @@ class CompletionSource:
         folder, _, name = word.rpartition("/")
         place = normalize_path(folder or ("/" if word.startswith("/") else "."), machine.shell.cwd)
         shown = f"{folder}/" if "/" in word else ""
-        for each in machine.files.listdir(place) if machine.files.is_dir(place) else []:
-            if each.startswith(name) and (not each.startswith(".") or name.startswith(".")):
-                slash = "/" if machine.files.is_dir(f"{place.rstrip('/')}/{each}") else ""
-                yield f"{shown}{each}{slash}"
+        for entry in machine.files.listdir(place) if machine.files.is_dir(place) else []:
+            if entry.startswith(name) and (not entry.startswith(".") or name.startswith(".")):
+                slash = "/" if machine.files.is_dir(f"{place.rstrip('/')}/{entry}") else ""
+                yield f"{shown}{entry}{slash}"
 
     def list_resources(self) -> list[str]:
-        """The ids of all resources."""
-        found = self.configuration
-        return [each.id for each in found.resources.walk() if each.tag in RESOURCE_TAGS] if found is not None else []
+        """Return the ids of all resources."""
+        cib = self.configuration
+        return (
+            [element.id for element in cib.resources.walk() if element.tag in RESOURCE_TAGS] if cib is not None else []
+        )
 
     def list_constraints(self) -> list[str]:
-        """The ids of all constraints."""
-        found = self.configuration
+        """Return the ids of all constraints."""
+        cib = self.configuration
         return (
-            [each.id for each in found.constraints.children if each.tag in CONSTRAINT_TAGS] if found is not None else []
+            [constraint.id for constraint in cib.constraints.children if constraint.tag in CONSTRAINT_TAGS]
+            if cib is not None
+            else []
         )
 
     def list_tickets(self) -> list[str]:
-        """The names of all tickets that occur in constraints."""
-        found = self.configuration
-        named = found.constraints.all("rsc_ticket") if found is not None else []
-        return sorted({each.get("ticket") or "" for each in named} - {""})
+        """Return the names of all tickets that occur in constraints."""
+        cib = self.configuration
+        named = cib.constraints.all("rsc_ticket") if cib is not None else []
+        return sorted({ticket.get("ticket") or "" for ticket in named} - {""})
 
 
 def complete(line: str, cursor: int, scene: CompletionSource) -> tuple[int, list[Completion]]:
-    """Where the word at the cursor begins, and its possible completions, sorted and without duplicates.
+    """Return the start of the word at the cursor and its completions, sorted and without duplicates.
 
     There are none on a node that is off.
     """
     words, word = _split_command(line, cursor)
-    found: dict[str, Completion] = {}
+    completions: dict[str, Completion] = {}
     if scene.world.machines[scene.node].on:
         for candidate in _find_completions(words, word, scene):
             if candidate.text.startswith(word):
-                found.setdefault(candidate.text, candidate)
-    return cursor - len(word), sorted(found.values(), key=lambda each: each.text)
+                completions.setdefault(candidate.text, candidate)
+    return cursor - len(word), sorted(completions.values(), key=lambda completion: completion.text)
 
 
 def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
@@ -128,8 +132,8 @@ def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
 
 def _find_completions(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
-        found = (name for name in scene.iter_programs() if name.startswith(word))  # a summary has its program loaded
-        yield from (Completion(name, "command", _get_summary(name)) for name in found)
+        names = (name for name in scene.iter_programs() if name.startswith(word))  # a summary has its program loaded
+        yield from (Completion(name, "command", _get_summary(name)) for name in names)
         return
     if words[:1] == ["crm"]:
         yield from _complete_crm(words[1:], word, scene)
@@ -166,17 +170,17 @@ def _complete_crm(words: list[str], word: str, scene: CompletionSource) -> Itera
     for place, name in enumerate(words):
         if name.startswith("-"):
             continue
-        found = level.find(name, old=scene.world.dialect.has_crmsh_2)
-        if isinstance(found, CommandLevel):
-            level = found
-        elif found is not None:
-            yield from _complete_crm_argument(found, len(words) - place - 1, word, scene)
+        entry = level.find(name, old=scene.world.dialect.has_crmsh_2)
+        if isinstance(entry, CommandLevel):
+            level = entry
+        elif entry is not None:
+            yield from _complete_crm_argument(entry, len(words) - place - 1, word, scene)
             return
         else:
             yield from _complete_any(word, scene)
             return
-    for name, each in level.get_entries(old=scene.world.dialect.has_crmsh_2).items():
-        yield Completion(name, "command", each.help)
+    for name, item in level.get_entries(old=scene.world.dialect.has_crmsh_2).items():
+        yield Completion(name, "command", item.help)
 
 
 def _complete_crm_argument(command: CrmCommand, place: int, word: str, scene: CompletionSource) -> Iterator[Completion]:
@@ -210,14 +214,16 @@ def _complete_pcs(words: list[str], word: str, scene: CompletionSource) -> Itera
 
 
 def _strip_options(words: list[str]) -> list[str]:
-    """The words of a pcs line without its options and their values."""
+    """Return the words of a pcs line without its options and their values."""
     values = {
-        f"-{each.short}" if each.short else f"--{each.long}" for each in PCS_OPTIONS if each.takes is OptionArity.VALUE
+        f"-{option.short}" if option.short else f"--{option.long}"
+        for option in PCS_OPTIONS
+        if option.takes is OptionArity.VALUE
     }
     return [
-        each
-        for place, each in enumerate(words)
-        if not each.startswith("-") and not (place and words[place - 1] in values)
+        argument
+        for place, argument in enumerate(words)
+        if not argument.startswith("-") and not (place and words[place - 1] in values)
     ]
 
 
@@ -228,7 +234,7 @@ def _complete_tool(known: ToolSpec, words: list[str], word: str, scene: Completi
         yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, scene))
     elif word.startswith("--") and "=" in word:
         spelling, _, begun = word.partition("=")
-        given = next((each for each in known.options if spelling[2:] in each.spellings), None)
+        given = next((option for option in known.options if spelling[2:] in option.spellings), None)
         for text, kind in _iter_option_values(given, begun, scene) if given is not None else ():
             yield Completion(f"{spelling}={text}", kind)
     elif word.startswith("-"):
@@ -246,15 +252,15 @@ def _complete_options(known: ToolSpec) -> Iterator[Completion]:
 
 
 def _find_pending_option(known: ToolSpec, words: list[str]) -> Option | None:
-    """The option that the last word names, if it requires a value; otherwise None."""
+    """Return the option that the last word names, if it requires a value; otherwise None."""
     last = words[-1] if len(words) > 1 else ""
     if last.startswith("--"):
-        found = next((each for each in known.options if last[2:] in each.spellings), None)
+        match = next((option for option in known.options if last[2:] in option.spellings), None)
     elif last.startswith("-") and len(last) > 1:
-        found = next((each for each in known.options if each.short == last[-1]), None)
+        match = next((option for option in known.options if option.short == last[-1]), None)
     else:
         return None
-    return found if found is not None and found.takes is OptionArity.VALUE else None
+    return match if match is not None and match.takes is OptionArity.VALUE else None
 
 
 def _iter_option_values(option: Option, word: str, scene: CompletionSource) -> Iterator[tuple[str, str]]:
@@ -272,7 +278,7 @@ def _iter_option_values(option: Option, word: str, scene: CompletionSource) -> I
 
 
 def get_help_at(line: str, cursor: int, scene: CompletionSource) -> str:
-    """Help for the word at the cursor: the help line of an option, otherwise the usage of the command."""
+    """Return the help line of the option at the cursor, or else the usage of the command."""
     end = next((place for place in range(cursor, len(line)) if line[place].isspace()), len(line))
     words, word = _split_command(line, end)
     name = words[0] if words else word
@@ -285,19 +291,23 @@ def get_help_at(line: str, cursor: int, scene: CompletionSource) -> str:
     if known is None:
         return ""
     spelling = word.partition("=")[0]
-    lines = [f"{each.text}  {each.help}" for each in _complete_options(known) if spelling and each.text == spelling]
+    lines = [
+        f"{completion.text}  {completion.help}"
+        for completion in _complete_options(known)
+        if spelling and completion.text == spelling
+    ]
     return "\n".join(lines) if lines else known.usage
 
 
 def _get_crm_help(words: list[str], scene: CompletionSource) -> str:
     level: CommandLevel = ROOT
     for name in words:
-        found = level.find(name, old=scene.world.dialect.has_crmsh_2)
-        if isinstance(found, CrmCommand):
-            return f"{found.name} {found.usage}\n{found.help}"
-        if found is None:
+        entry = level.find(name, old=scene.world.dialect.has_crmsh_2)
+        if isinstance(entry, CrmCommand):
+            return f"{entry.name} {entry.usage}\n{entry.help}"
+        if entry is None:
             break
-        level = found
+        level = entry
     known = sorted(level.get_entries(old=scene.world.dialect.has_crmsh_2).items())
-    rows = (f"  {name:<20} {each.help}".rstrip() for name, each in known)
+    rows = (f"  {name:<20} {item.help}".rstrip() for name, item in known)
     return "\n".join((f"crm {level.name}".rstrip(), *rows))

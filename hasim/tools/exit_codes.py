@@ -232,5 +232,5 @@ LEGACY = {
 
 
 def describe_exit_status(status: int) -> str:
-    """An exit status in words."""
+    """Return an exit status in words."""
     return EXITS.get(status, ("", "Unknown exit status"))[1]

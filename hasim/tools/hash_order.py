@@ -16,7 +16,7 @@ _PRIMES = {8: 7, 16: 13, 32: 31, 64: 61, 128: 127, 256: 251, 512: 509}
 
 
 def _hash(text: str) -> int:
-    """The 32-bit string hash of the real tools: value * 31 + byte for each byte. Inferred from their output."""
+    """Return the 32-bit string hash of the real tools: value * 31 + byte for each byte. Inferred from their output."""
     value = 0
     for byte in text.encode():
         value = (value * 31 + byte) & 0xFFFFFFFF
@@ -24,7 +24,7 @@ def _hash(text: str) -> int:
 
 
 def sort_in_hash_order(items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
-    """The items in the order in which GLib iterates over a hash table into which they were inserted one by one.
+    """Return the items in the order in which GLib iterates over a hash table into which they were inserted one by one.
 
     `as_list` gives the order of `g_hash_table_get_values()` instead, which is the reverse.
     """

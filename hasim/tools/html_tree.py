@@ -27,17 +27,17 @@ class HtmlElement:
 
 
 def make_element(tag: str, *content: HtmlElement | str, **attributes: str) -> HtmlElement:
-    """An element; empty texts are left out."""
-    return HtmlElement(tag, attributes, tuple(each for each in content if each != ""))
+    """Return an element; empty strings are left out."""
+    return HtmlElement(tag, attributes, tuple(child for child in content if child != ""))
 
 
 def make_span(text: str, css: str = "") -> HtmlElement:
-    """Make a `make_span` element with a text and, if given, a CSS class."""
+    """Create a ``<span>`` element with a string and an optional CSS class."""
     return HtmlElement("span", {"class": css} if css else {}, (text,) if text else ())
 
 
 def serialize_html(page: HtmlElement) -> str:
-    """The text of a page."""
+    """Return the text of a page."""
     return "<!DOCTYPE html>\n" + escape_non_ascii("".join(_iter_markup(page, False))) + "\n"
 
 
@@ -56,9 +56,9 @@ def _iter_markup(element: HtmlElement | str, followed: bool) -> Iterable[str]:
     if content or tag not in (*_EMPTY, *_WITHOUT_END):
         several = block and len(content) > 1
         yield "\n" if several and not isinstance(content[0], str) else ""
-        for index, each in enumerate(content):
+        for index, child in enumerate(content):
             behind = content[index + 1 : index + 2]
-            yield from _iter_markup(each, bool(behind) and not isinstance(behind[0], str))
+            yield from _iter_markup(child, bool(behind) and not isinstance(behind[0], str))
         yield "\n" if several and not isinstance(content[-1], str) else ""
         yield f"</{tag}>"
     if block and followed:

@@ -1,4 +1,4 @@
-"""What connects a tool to a simulated node: its access to the running cluster, and its program context."""
+"""Access to the running cluster, and the program context, for a tool on a simulated node."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ class LiveAccess(LiveCluster):
     error = NotConnectedError
 
     def launcher(self) -> PacemakerdStatus | None:
-        """The state of the local pacemakerd; None on a Pacemaker Remote node that is connected to the cluster."""
+        """Return the state of the local pacemakerd, or None on a connected Pacemaker Remote node."""
         if self.node != self.local:
             return None
         return PacemakerdStatus(self.launcher_state(), self.stage.now)
 
     def members(self) -> list[ClusterMember]:
-        """All nodes that the local membership layer has ever seen, by id."""
+        """Return all nodes that the local membership layer has ever seen, by id."""
         return [
-            ClusterMember(number, name, "member" if there else "lost")
-            for number, name, there in self.list_known_peers()
+            ClusterMember(number, name, "member" if is_member else "lost")
+            for number, name, is_member in self.list_known_peers()
         ]
 
 
@@ -38,7 +38,7 @@ class NodeContext(MachineContext):
 
 
 def require_node_context(context: ProgramContext) -> NodeContext:
-    """The context as a `NodeContext`; TypeError if the program runs on a plain CIB file."""
+    """Return the context as a `NodeContext`; TypeError if the program runs on a plain CIB file."""
     if not isinstance(context, NodeContext):
         raise TypeError("this program needs a simulated node")
     return context

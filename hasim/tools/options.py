@@ -58,15 +58,15 @@ class ParsedArgs:
         return any(given == name for given, _ in self.given)
 
     def get(self, name: str, default: str = "") -> str:
-        """The last value given for an option; `default` if it was not given or has no value."""
+        """Return the last value given for an option; `default` if it was not given or has no value."""
         return next((value for given, value in reversed(self.given) if given == name and value is not None), default)
 
     def get_all(self, name: str) -> list[str]:
-        """All values given for an option."""
+        """Return all values given for an option."""
         return [value for given, value in self.given if given == name and value is not None]
 
     def count(self, name: str) -> int:
-        """How often an option was given."""
+        """Return how often an option was given."""
         return sum(given == name for given, _ in self.given)
 
 
@@ -95,18 +95,21 @@ def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviat
     known = {
         spelling: (option.name, option.takes)
         for option in reversed(options)
-        for spelling in (*(f"--{each}" for each in option.spellings), *(f"-{each}" for each in option.short))
+        for spelling in (
+            *(f"--{spelling}" for spelling in option.spellings),
+            *(f"-{letter}" for letter in option.short),
+        )
     }
     parsed = ParsedArgs(*read_options(known, arguments, getopt=abbreviate), typed=list(arguments))
-    strange = {option.name for option in options if not option.modelled}
+    unsupported = {option.name for option in options if not option.modelled}
     for name, _ in parsed.given:
-        if name in strange:
+        if name in unsupported:
             raise Unsupported(f"the option {'-' if len(name) == 1 else '--'}{name}", "command", name)
     return parsed
 
 
 def format_usage(program: str, summary: str, options: Sequence[Option]) -> str:
-    """The usage text: every option with its help."""
+    """Return the usage text: every option with its help."""
     lines = ["Usage:", f"  {program} [OPTION…]", "", summary, "", "Options:"]
     for option in options:
         if not option.modelled:

@@ -14,12 +14,12 @@ _TOOL = 0.03
 
 
 def get_startup_latency(program: str) -> float:
-    """Seconds from typing a program's name to its first effect."""
+    """Return seconds from typing a program's name to its first effect."""
     if program in _SECONDS:
         return _SECONDS[program]
     return _TOOL if program.startswith(_PREFIXES) else 0.0
 
 
 def get_exit_latency(program: str) -> float:
-    """Seconds from a program's last effect until its command has returned."""
+    """Return seconds from a program's last effect until its command has returned."""
     return _ENDING.get(program, 0.0)

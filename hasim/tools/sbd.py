@@ -61,7 +61,7 @@ READING = 3.0
 
 
 class SbdUsageError(Exception):
-    """A wrong command line (``str()`` is the message, which may be empty); ``usage`` says that the usage follows."""
+    """An invalid command line. The message may be empty; `usage` is whether the usage text follows it."""
 
     def __init__(self, text: str = "", usage: bool = True) -> None:
         super().__init__(text)
@@ -77,7 +77,7 @@ class SbdArgs:
     words: list[str] = field(default_factory=list)
 
     def get_number(self, option: str, default: int) -> int:
-        """The value of an option with a number."""
+        """Return the value of an option with a number."""
         return int(self.values.get(option, default))
 
 
@@ -125,7 +125,7 @@ def sbd(context: ProgramContext, arguments: list[str]) -> int:
     node = require_node_context(context)
     try:
         given = _parse(arguments, node.environment.get("SBD_DEVICE", ""))
-        if any(not one.startswith("/") for one in given.devices):
+        if any(not device.startswith("/") for device in given.devices):
             raise SbdUsageError(f"Invalid device line: {node.environment.get('SBD_DEVICE', '')}", usage=False)
         if len(given.devices) > MOST_DISKS:
             raise SbdUsageError("You can specify up to 3 devices via the -d option.", usage=False)
@@ -165,7 +165,7 @@ def _dispatch(context: NodeContext, given: SbdArgs) -> int:
 
 
 def _read(context: NodeContext, path: str) -> SbdDisk | None:
-    """The disk at a path, which must be a block device; None, after some seconds, if its storage does not answer."""
+    """Read the disk at a block device path; return None after a timeout if its storage does not respond."""
     disk = find_readable_disk(context.stage, context.node, path)
     if disk is None:
         context.wait(READING)
@@ -199,7 +199,7 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
 
 
 def _get_watchdog_timeout(context: NodeContext) -> int:
-    """The watchdog's timeout from the environment, else the default."""
+    """Return the watchdog's timeout from the environment, else the default."""
     text = context.environment.get("SBD_WATCHDOG_TIMEOUT", "")
     return int(text) if text.isdecimal() else DEFAULT_WATCHDOG
 
@@ -245,7 +245,7 @@ def _list_one(context: NodeContext, path: str) -> bool:
     if disk is None or not disk.uuid:
         context.err(f"== Slots on disk {path} NOT dumped\n")
         return False
-    rows = (f"{number}\t{one.node}\t{one.message}\t{one.sender}\n" for number, one in enumerate(disk.slots))
+    rows = (f"{number}\t{slot.node}\t{slot.message}\t{slot.sender}\n" for number, slot in enumerate(disk.slots))
     context.out("".join(rows))
     return True
 
@@ -275,17 +275,17 @@ def _send_message(context: NodeContext, given: SbdArgs) -> bool:
     if len(given.words) < 3:
         return False
     target, text = given.words[1:3]
-    own = given.values.get("n", context.node)
-    target = own if target == "LOCAL" else target
-    reached = [path for path in given.devices if send(context.stage, context.node, path, target, text, own)]
+    sender = given.values.get("n", context.node)
+    target = sender if target == "LOCAL" else target
+    reached = [path for path in given.devices if send(context.stage, context.node, path, target, text, sender)]
     if text != EXIT and reached:
         context.wait(max(disk.times.msgwait for disk in _require_disks(context, reached)))
     return bool(given.devices) and is_majority(len(reached), len(given.devices))
 
 
 def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDisk]:
-    found = (resolve_disk_path(context.stage, context.node, path) for path in paths)
-    return (context.stage.disks[path] for path in found if path is not None)
+    disks = (resolve_disk_path(context.stage, context.node, path) for path in paths)
+    return (context.stage.disks[path] for path in disks if path is not None)
 
 
 # -- the watchdogs -------------------------------------------------------------------------------------------------
@@ -294,9 +294,9 @@ def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDi
 def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:
     """Show the watchdog, or the process that has opened it."""
     machine, running = context.machine, context.stage.stacks[context.node].sbd
-    there = has_watchdog(machine)
-    context.out(f"\nDiscovered {int(there)} watchdog devices:\n")
-    if there:
+    present = has_watchdog(machine)
+    context.out(f"\nDiscovered {int(present)} watchdog devices:\n")
+    if present:
         driver = next(name for name in WATCHDOGS if name in machine.modules)
         busy = running is not None and running.armed
         identity = f"Busy: PID {running.pid} (sbd)" if running is not None and busy else WATCHDOGS[driver]
@@ -307,7 +307,7 @@ def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:
 
 
 def _test_watchdog(context: NodeContext, given: SbdArgs) -> bool:
-    """Open the watchdog and leave it alone, so that it resets the machine."""
+    """Open the watchdog without feeding it, so that it resets the machine."""
     path, running = given.values.get("w", WATCHDOG), context.stage.stacks[context.node].sbd
     seconds = given.get_number("1", _get_watchdog_timeout(context))
     context.out(f"Initializing {path} with a reset countdown of {seconds} seconds ...\n")

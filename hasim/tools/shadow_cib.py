@@ -27,17 +27,17 @@ _PREFIX = "shadow."
 
 
 def get_shadow_dir(context: ProgramContext) -> str:
-    """Where this host keeps shadow configurations."""
+    """Return where this host keeps shadow configurations."""
     return context.environment.get("CIB_shadow_dir") or "/var/lib/pacemaker/cib"
 
 
 def get_shadow_path(context: ProgramContext, name: str) -> str:
-    """The file of a shadow configuration."""
+    """Return the file of a shadow configuration."""
     return posixpath.join(get_shadow_dir(context), _PREFIX + name)
 
 
 def list_shadow_names(context: ProgramContext) -> list[str]:
-    """The shadow configurations that there are, sorted."""
+    """List the names of the shadow configurations, sorted."""
     try:
         names = context.files.listdir(get_shadow_dir(context))
     except OSError:
@@ -60,12 +60,12 @@ class ShadowCib(CibFile):
 
 
 def open_shadow(context: ProgramContext, name: str) -> ShadowCib:
-    """Access to a shadow configuration. Raises OSError if there is none of that name."""
+    """Open a shadow configuration. Raises OSError if it does not exist."""
     return ShadowCib(context.files, get_shadow_path(context, name))
 
 
 def get_active_shadow(context: ProgramContext) -> str:
-    """The shadow configuration that the variable CIB_shadow names; empty for none."""
+    """Return the shadow configuration that the variable CIB_shadow names; empty for none."""
     return context.environment.get("CIB_shadow", "")
 
 

@@ -39,11 +39,11 @@ UNUSABLE = 78
 CONNECTION_LOST = 255
 INTERRUPTED = 130
 _PROGRAM = 150
-"""Steps of the input's budget that every program costs."""
+"""The cost of running a program, in steps of the input's budget."""
 _CLUSTER_TOOL = 2_000
-"""Further steps that a cluster tool costs."""
+"""The additional cost of a cluster tool."""
 _SHOWN = 10
-"""Steps that each printed character costs, so that a command which prints millions of them is interrupted."""
+"""The cost per printed character, so that a command with huge output is interrupted."""
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin"
 _ALIASES = {"ll": "ls -l"}
 _READS_INPUT = frozenset(
@@ -72,7 +72,7 @@ _READS_INPUT = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class CommandResult:
-    """What a line wrote to its two streams, and its exit status."""
+    """The standard output, standard error and exit status of a command line."""
 
     stdout: str = ""
     stderr: str = ""
@@ -113,7 +113,7 @@ def run_line(stage: MutableCluster, node: str, line: str) -> CommandResult:
 
 
 def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
-    """Whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
+    """Return whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
     path = agent_file(*name.split(":"))
     return path is not None and stage.machines[node].find_file(path) is not None
 
@@ -169,7 +169,7 @@ def write_file(stage: MutableCluster, node: str, path: str, text: str) -> None:
 
 
 def make_login_state(node: str) -> ShellState:
-    """The state of a shell in which root has just logged in."""
+    """Return the state of a shell in which root has just logged in."""
     variables = {
         "HOME": "/root",
         "HOSTNAME": node,
@@ -189,7 +189,7 @@ def make_login_state(node: str) -> ShellState:
 
 
 def _restore_state(stage: MutableCluster, node: str, line: str) -> ShellState:
-    """The shell state that the machine kept from the last line, with `line` added to the history."""
+    """Return the shell state that the machine kept from the last line, with `line` added to the history."""
     kept = stage.machines[node].shell
     state = make_login_state(node)
     if kept.variables:
@@ -294,7 +294,7 @@ class MachineHost:
             return end.status
 
     def _connect(self, environment: Mapping[str, str], state: ShellState) -> tuple[ClusterConnection, str]:
-        """Access to the running cluster and "", or to the file that `CIB_file` names and its path."""
+        """Return the cluster access and the path in `CIB_file`, which is empty for the running cluster."""
         if not environment.get("CIB_file"):
             return LiveAccess(self.stage, self.node), ""
         path = normalize_path(environment["CIB_file"], state.cwd)

@@ -1,4 +1,4 @@
-"""Finds the `ToolSpec` definition of a program by its name, for help, completion and the table in `docs/commands.md`."""
+"""Look up the `ToolSpec` of a program by name, for help, completion and `docs/commands.md`."""
 
 from __future__ import annotations
 
@@ -36,14 +36,14 @@ TOOL_MODULES = {
 
 @cache
 def get_tool(name: str) -> ToolSpec | None:
-    """The definition of a tool; None for a program that has none."""
+    """Return the definition of a tool; None for a program that has none."""
     if name not in TOOL_MODULES:
         return None
-    found: ToolSpec = import_module(TOOL_MODULES[name]).TOOL
-    return found
+    spec: ToolSpec = import_module(TOOL_MODULES[name]).TOOL
+    return spec
 
 
 def list_tools() -> list[ToolSpec]:
-    """All definitions, by name."""
-    found = (get_tool(name) for name in sorted(TOOL_MODULES))
-    return [each for each in found if each is not None]
+    """Return all definitions, by name."""
+    specs = (get_tool(name) for name in sorted(TOOL_MODULES))
+    return [spec for spec in specs if spec is not None]

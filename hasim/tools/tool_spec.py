@@ -50,7 +50,7 @@ PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="has no effect without list
 
 
 class ParserStyle(Enum):
-    """How a tool parses its options, which decides how it reports a wrong command line."""
+    """The option parser of the real tool, which determines how usage errors are reported."""
 
     GLIB = "glib"
     C = "c"
@@ -75,11 +75,11 @@ class ToolSpec:
 
     @property
     def usage(self) -> str:
-        """What --help shows."""
+        """The text that --help prints."""
         return format_usage(self.name, self.summary, self.options)
 
     def get_options(self, dialect: Dialect) -> tuple[Option, ...]:
-        """The tool's options with the spellings of one generation."""
+        """Return the tool's options with the spellings of one dialect."""
         if not dialect.has_early_options:
             return self.options
         return tuple(replace(option, more=option.more + option.old) for option in self.options)
@@ -109,12 +109,12 @@ def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[
 
 
 def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
-    """Whether an unambiguous prefix of a long option is accepted: getopt accepts it, GLib's parser does not."""
+    """Return whether an unambiguous prefix of a long option is accepted: getopt accepts it, GLib's parser does not."""
     return context.dialect.has_early_options or tool.parser_style is ParserStyle.C
 
 
 def _report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageError) -> int:
-    """Print what is wrong with the command line, in the tool's manner; return the exit status."""
+    """Print a usage error in the tool's parser style, and return the exit status."""
     if tool.parser_style is ParserStyle.GLIB:
         return context.fail(f"{tool.name}: {error}", tool.usage_status)
     text = error.getopt if isinstance(error, OptionError) else str(error)
@@ -150,7 +150,7 @@ def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], P
 
 
 def redirect_output(context: ProgramContext, parsed: ParsedArgs) -> ProgramContext:
-    """The context with its standard output redirected to the file that `--output-to` names."""
+    """Return the context with its standard output redirected to the file that `--output-to` names."""
     target = parsed.get("output-to", "-")
     if target == "-":
         return context
@@ -174,7 +174,7 @@ def _run_formatted(
         return context.fail(text.format(name=tool.name, form=form), status)
     inner, _, err = context.capture_output()
     status = body(inner, parsed)
-    errors = [said.removesuffix("\n") for said in err if said.strip()]
+    errors = [message.removesuffix("\n") for message in err if message.strip()]
     if tool.errors_apart:
         context.err("".join(err))
         errors = []

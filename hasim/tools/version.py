@@ -16,27 +16,27 @@ _FEATURES = "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha mono
 
 
 def get_pacemaker_version(dialect: Dialect) -> str:
-    """The version of Pacemaker that a dialect stands for."""
+    """Return the version of Pacemaker that a dialect stands for."""
     return _VERSIONS[dialect]
 
 
 def get_feature_set(dialect: Dialect) -> str:
-    """The CRM feature set (`crm_feature_set`) of a dialect."""
+    """Return the CRM feature set (`crm_feature_set`) of a dialect."""
     return FEATURE_SETS[dialect]
 
 
 def get_newest_schema(dialect: Dialect) -> str:
-    """The schema that a new, empty CIB of this dialect names."""
+    """Return the schema that a new, empty CIB of this dialect names."""
     return SCHEMAS[dialect]
 
 
 def format_version(dialect: Dialect) -> str:
-    """What a tool prints for --version."""
+    """Format the output of --version."""
     return f"Pacemaker {get_pacemaker_version(dialect)}\nWritten by {_AUTHORS.get(dialect, _MANY_AUTHORS)}\n"
 
 
 def build_version_element(dialect: Dialect) -> Element:
-    """What a tool says of its version in formatted output."""
+    """Build the version element of the XML output."""
     attributes = {
         "program": "Pacemaker",
         "version": get_pacemaker_version(dialect),

@@ -22,14 +22,14 @@ _OPERATIONS_NAMED_SINCE = (3, 0, 13)
 
 
 def has_legacy_failures(cib: Cib) -> bool:
-    """Whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
-    names = (each.get("name") or "" for each in cib.status.walk() if each.tag == "nvpair")
+    """Return whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
+    names = (element.get("name") or "" for element in cib.status.walk() if element.tag == "nvpair")
     counts = [name for name in names if name.startswith(PREFIX)]
     return cib.feature_set < _OPERATIONS_NAMED_SINCE and bool(counts) and not any("#" in name for name in counts)
 
 
 def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPolicy:
-    """How `unpack_working_set` reads a CIB.
+    """Return how `unpack_working_set` reads a CIB.
 
     Pacemaker 2.1.5 looks for fail counts without the operation in their names (`fail-count-<resource>`) if the feature
     set that the CIB names is below 3.0.13.
@@ -40,7 +40,7 @@ def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPoli
 
 
 def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = True) -> WorkingSet:
-    """The CIB's nodes, resources and histories, interpreted at `now` (epoch seconds); nothing is scheduled yet.
+    """Return the CIB's nodes, resources and histories, interpreted at `now` (epoch seconds); nothing is scheduled yet.
 
     With `live`, the CIB is read as the scheduler of the simulated cluster (3.0) does; a file is read as the dialect's
     release would read it.
@@ -58,7 +58,7 @@ def _upgrade_legacy_histories(cib: Cib) -> Cib:
     reports a failure by hand) counts for the state of its resource; 3.0 ignores such entries. The original values stay
     in attributes of their own for listings.
     """
-    for entry in [each for each in cib.status.walk() if each.tag == "lrm_rsc_op"]:
+    for entry in [element for element in cib.status.walk() if element.tag == "lrm_rsc_op"]:
         changes: dict[str, str | None] = {}
         if entry.get("op-status") == "-1" and entry.get("rc-code") == "-1":
             changes |= {"rc-code": _PENDING, RECORDED_RC: "-1"}

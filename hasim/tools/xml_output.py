@@ -11,11 +11,11 @@ from hasim.cib.xml import escape_non_ascii
 __all__ = ["format_boolean", "render_xml_result"]
 
 _API = {Dialect.V1_1: "2.2", Dialect.V2_1: "2.25", Dialect.V3_0: "2.38"}
-"""The version of the output schema (`api-version`) that each generation names."""
+"""The version of the output schema (`api-version`) that each dialect names."""
 
 
 def format_boolean(value: bool) -> str:
-    """A truth value as XML text: true or false."""
+    """Return a truth value as XML text: true or false."""
     return "true" if value else "false"
 
 
@@ -29,7 +29,7 @@ def render_xml_result(
     message: str = "OK",
     errors: Sequence[str] = (),
 ) -> str:
-    """The document: the command line as its `request`, the content, and the exit status with message and errors."""
+    """Render the result document: the command line as `request`, the content, and the status with any errors."""
     listed = Element("errors", {}, tuple(Element("error", {}, (), text) for text in errors))
     status = Element("status", {"code": str(code), "message": message}, (listed,) if errors else ())
     request = " ".join([program, *(_quote_word(word) for word in arguments)])
@@ -38,5 +38,5 @@ def render_xml_result(
 
 
 def _quote_word(word: str) -> str:
-    """A word of the command line, quoted where a shell would need it."""
+    """Return a word of the command line, quoted where a shell would need it."""
     return shlex.quote(word) if any(letter.isspace() for letter in word) else word

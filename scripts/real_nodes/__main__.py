@@ -54,13 +54,13 @@ def _play(options: argparse.Namespace) -> None:
 
 
 def _one(name: str, lines: list[str], folder: Path) -> None:
-    """Make one recording, unless it is there."""
+    """Record one session unless the recording exists."""
     recording = folder / f"{name}.session.jsonl"
     if recording.exists():
         return
-    asked = [{key: value for key, value in json.loads(line).items() if key not in REMARKS} for line in lines]
+    inputs = [{key: value for key, value in json.loads(line).items() if key not in REMARKS} for line in lines]
     session = folder / f"{name}.asked"
-    session.write_text("".join(json.dumps(line) + "\n" for line in asked))
+    session.write_text("".join(json.dumps(line) + "\n" for line in inputs))
     for _ in range(4):
         try:
             record(session, recording, Path(f"/tmp/real-nodes-{os.getpid()}"))
@@ -79,17 +79,17 @@ def _compare(options: argparse.Namespace) -> None:
     alike = 0
     for path in recordings:
         end, good = find_last_line(path), True
-        for line, what, real, ours in find_differences(path):
-            ends = line == end and what not in ("stdout", "exit")
+        for line, field, real, ours in find_differences(path):
+            ends = line == end and field not in ("stdout", "exit")
             good = good and not ends
             if ends or options.all:
-                print(f"{path.name} line {line}: {what}\n  real {real!r}\n  ours {ours!r}")
+                print(f"{path.name} line {line}: {field}\n  real {real!r}\n  ours {ours!r}")
         alike += good
     print(f"{alike} of {len(recordings)} sessions end alike")
 
 
 def _keep(options: argparse.Namespace) -> None:
-    """What went to standard error differs with the machine, and is compared by no test."""
+    """Copy recordings without standard error, which depends on the machine and is never compared."""
     for path in options.recordings:
         lines = [json.loads(line) for line in path.read_text().splitlines()]
         for line in lines:

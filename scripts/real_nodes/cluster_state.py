@@ -1,4 +1,4 @@
-"""What is true of a cluster, read from the same commands on real nodes and on simulated ones."""
+"""Read the cluster state with the same commands on real and simulated nodes."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ WEB = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
 
 
 def read_cluster_state(ask: Ask, nodes: Iterable[str]) -> dict[str, Any]:
-    """The state as the first node that answers sees it, `running` of all, and `others` that see something else.
+    """Return the state seen by the first responding node, plus `running` and the `others` that disagree.
 
-    Who is DC is left out: with real nodes that is chance.
+    The DC is omitted because its election is nondeterministic on real nodes.
     """
-    found: dict[str, Any] = {}
+    state: dict[str, Any] = {}
     truth: dict[str, list[str]] = {"vip": [], "httpd": []}
     for node in nodes:
         if f" {VIP}/" in ask(node, "ip -o -4 addr show dev ens33"):
@@ -29,15 +29,15 @@ def read_cluster_state(ask: Ask, nodes: Iterable[str]) -> dict[str, Any]:
         seen = _view(ask(node, "crm_mon -r --output-as=xml"), ask(node, "cibadmin -Q -l"))
         if not seen:
             continue
-        if not found:
-            found = seen | {"failed": _failed(ask(node, "crm_mon -1rAf"))}
-        elif any(found[name] != value for name, value in seen.items()):
-            found.setdefault("others", {})[node] = seen
-    return found | {"running": truth}
+        if not state:
+            state = seen | {"failed": _failed(ask(node, "crm_mon -1rAf"))}
+        elif any(state[name] != value for name, value in seen.items()):
+            state.setdefault("others", {})[node] = seen
+    return state | {"running": truth}
 
 
 def _view(screen: str, copy: str) -> dict[str, Any]:
-    """What a node's programs say; nothing where they cannot."""
+    """Return the state that a node's tools report, which is empty if they fail."""
     try:
         shown, cib = ET.fromstring(screen), ET.fromstring(copy)
     except ET.ParseError:
@@ -46,22 +46,27 @@ def _view(screen: str, copy: str) -> dict[str, Any]:
     if dc is None or cib.find("configuration") is None:
         return {}
     resources: dict[str, dict[str, str]] = {}
-    for one in shown.iterfind("resources//resource"):
-        role = one.get("role", "")
-        if one.get("active") == "true" and one.get("failed") != "true" and role in ROLES and not one.get("pending"):
-            places = resources.setdefault(one.get("id", "").partition(":")[0], {})
-            places.update({node.get("name", ""): role for node in one.iterfind("node")})
+    for resource in shown.iterfind("resources//resource"):
+        role = resource.get("role", "")
+        if (
+            resource.get("active") == "true"
+            and resource.get("failed") != "true"
+            and role in ROLES
+            and not resource.get("pending")
+        ):
+            places = resources.setdefault(resource.get("id", "").partition(":")[0], {})
+            places.update({node.get("name", ""): role for node in resource.iterfind("node")})
     return {
         "nodes": {node.get("name", ""): _node(node) for node in shown.iterfind("nodes/node")},
         "resources": {name: dict(sorted(resources[name].items())) for name in sorted(resources)},
         "failcounts": _fail_counts(cib),
         "quorate": dc.get("with_quorum") == "true",
-        "constraints": sorted(_constraint(one) for one in cib.iterfind("configuration/constraints/*")),
+        "constraints": sorted(_constraint(constraint) for constraint in cib.iterfind("configuration/constraints/*")),
     }
 
 
 def _node(shown: ET.Element) -> str:
-    """One word for a node, the worst first."""
+    """Return the most severe state of a node as one word."""
     for word in ("unclean", "pending"):
         if shown.get(word) == "true":
             return word
@@ -82,14 +87,14 @@ def _fail_counts(cib: ET.Element) -> dict[str, dict[str, int]]:
     return {name: dict(sorted(counts[name].items())) for name in sorted(counts)}
 
 
-def _constraint(one: ET.Element) -> str:
-    """A constraint as one line; the order of its attributes is no fact."""
-    own = " ".join(f"{name}={value}" for name, value in sorted(one.attrib.items()))
-    parts = "".join(f" ({_constraint(part)})" for part in one)
-    return f"{one.tag} {own}{parts}"
+def _constraint(constraint: ET.Element) -> str:
+    """Format a constraint as one line, independent of attribute order."""
+    attributes = " ".join(f"{name}={value}" for name, value in sorted(constraint.attrib.items()))
+    parts = "".join(f" ({_constraint(part)})" for part in constraint)
+    return f"{constraint.tag} {attributes}{parts}"
 
 
 def _failed(screen: str) -> list[str]:
-    """The failed actions, without their times."""
+    """Return the failed actions, without their times."""
     listed = screen.partition("Failed Resource Actions:\n")[2].partition("\n\n")[0]
     return sorted(line[4:].partition(" at ")[0] for line in listed.splitlines() if line)

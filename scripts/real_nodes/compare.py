@@ -1,4 +1,4 @@
-"""Plays what real nodes have played in the simulation, and says where it ended otherwise."""
+"""Replay recordings from real nodes in the simulation and report the differences."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from hasim.session.steps import run_step
 from scripts.real_nodes.cluster_state import read_cluster_state
 
 REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
-"""How many answers a clean-up still waits for after its last request is chance."""
+"""The number of replies that a cleanup is still waiting for, which is nondeterministic."""
 REMARKS = ("state", "answer", "time")
 
 
 def read_state(world: World) -> dict[str, Any]:
-    """The facts of a simulated world. Looking takes no time of it."""
+    """Read the state of a simulated world without advancing its time."""
 
     def ask(at: str, line: str) -> str:
         return run_step(world, parse_input({"at": at, "run": line}, world.nodes)).result.stdout
@@ -29,7 +29,7 @@ def read_state(world: World) -> dict[str, Any]:
 
 
 def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
-    """Where the simulation says otherwise: line, what of it, the real answer, ours."""
+    """Return the differences as (line, field, real value, simulated value)."""
     head, *lines = (json.loads(line) for line in recording.read_text().splitlines() if line)
     world = Session.from_header(head).world
     for number, line in enumerate(lines, 2):
@@ -37,8 +37,8 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
         step = run_step(world, parse_input(given, world.nodes))
         world = step.world
         if "answer" in line:
-            told = {"stdout": step.result.stdout, "exit": step.result.exit}
-            for name, value in told.items():
+            actual = {"stdout": step.result.stdout, "exit": step.result.exit}
+            for name, value in actual.items():
                 if _told(line["answer"][name]) != _told(value):
                     yield number, name, line["answer"][name], value
         if "state" in line:
@@ -56,5 +56,5 @@ def _told(answer: Any) -> Any:
 
 
 def find_last_line(recording: Path) -> int:
-    """The number of the line that has the end."""
+    """Return the number of the line with the final state."""
     return len(recording.read_text().splitlines())

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Fence agent for what `switch.py` offers: installed under the names of agents that take the same parameters.
+"""The fence agent for `switch.py`, installed under the names of agents with the same parameters.
 
 Pacemaker gives an action and parameters as lines NAME=VALUE on standard input.
 """
@@ -39,7 +39,7 @@ PARAMETERS = (
 
 
 def ask(given: dict[str, str], command: str) -> str:
-    """What the switch answers; nothing where it cannot be reached. It takes a line once it has greeted."""
+    """Send a request after the switch's greeting and return the reply, which is empty if it is unreachable."""
     address = (given.get("ip", ""), int(given.get("ipport", 23)))
     try:
         with socket.create_connection(address, float(given.get("login_timeout", 5))) as line:
@@ -53,7 +53,7 @@ def ask(given: dict[str, str], command: str) -> str:
 
 
 def turn(given: dict[str, str], wanted: str) -> bool:
-    """Switch an outlet, and wait until it says that it has done so."""
+    """Switch an outlet and wait for confirmation."""
     if ask(given, wanted) != "ok":
         return False
     time.sleep(float(given.get("power_wait", 0)))
@@ -69,7 +69,7 @@ def main() -> int:
     given = dict(line.strip().split("=", 1) for line in sys.stdin if "=" in line) if not sys.argv[1:] else {}
     action = given.get("action", sys.argv[-1].removeprefix("--action=").removeprefix("-o"))
     if action == "metadata":
-        print(METADATA % (os.path.basename(sys.argv[0]), "".join(PARAMETER % one for one in PARAMETERS)))
+        print(METADATA % (os.path.basename(sys.argv[0]), "".join(PARAMETER % parameter for parameter in PARAMETERS)))
         return 0
     if action in ("off", "on", "reboot"):
         time.sleep(float(given.get("delay", 0)))
@@ -77,10 +77,10 @@ def main() -> int:
         if done and action == "reboot":
             turn(given, "on")  # the node was off: whether it comes back does not matter
         return 0 if done else 1
-    found = ask(given, "status" if action == "status" else "list")
+    reply = ask(given, "status" if action == "status" else "list")
     if action == "list":
-        print(found.replace(" ", "\n"))
-    return 1 if not found or found == "unknown" else 2 if found == "off" else 0
+        print(reply.replace(" ", "\n"))
+    return 1 if not reply or reply == "unknown" else 2 if reply == "off" else 0
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Real cluster nodes on this machine: each a set of Linux namespaces with a file system over that of the machine.
+"""Real cluster nodes on this machine, each a set of Linux namespaces with an overlay file system.
 
 Root only. The machine has the packages pacemaker, corosync, crmsh, pcs, resource-agents, apache2, iproute2 and
 iputils-ping installed. Hosts have the addresses, the corosync.conf and the names that the simulated ones have.
@@ -28,11 +28,11 @@ HERE = Path(__file__).parent
 GATEWAY = "192.168.0.1"
 ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.168.0.204", "node4": "192.168.0.205"}
 FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
-"""What hosts get in their order; Pacemaker Remote nodes come after the cluster's members."""
+"""The host addresses in order of assignment; Pacemaker Remote nodes follow the cluster members."""
 REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
 """The program of the package pacemaker-remote, which cannot be installed beside Pacemaker."""
 NOBODY = "02:00:00:00:de:ad"
-"""A hardware address that nobody has: what is sent there is lost without a word."""
+"""An unused MAC address; packets sent to it are silently dropped."""
 MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
 HTTPD_CONF = """\
 ServerRoot "/etc/httpd"
@@ -61,7 +61,7 @@ FIRST_CIB = """\
 <nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="4s"/>
 </cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
 """
-"""What nodes begin with, so that they need not wait 20 seconds before they elect a DC."""
+"""The initial CIB, which spares the nodes the 20-second wait before the DC election."""
 PREPARE = """\
 rm -rf /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/* /var/lib/corosync/* /var/log/pacemaker/*
 mkdir -p /var/log/cluster /var/log/pacemaker /etc/httpd/conf /etc/httpd/conf.d /etc/httpd/logs /var/www/html
@@ -74,9 +74,9 @@ chmod 600 /var/lib/pacemaker/cib/* 2>/dev/null || true
 """
 COLOURS = re.compile(r"\x1b\[[0-9;]*m")
 SWITCHING = 1
-"""So long (s) the power switch takes."""
+"""The delay of the power switch, in seconds."""
 PRIORITY = -10
-"""What hosts run with, however low this process may run: late answers are failures."""
+"""The scheduling priority of hosts, regardless of this process's own: late responses count as failures."""
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
@@ -89,7 +89,7 @@ ENVIRONMENT = {
 
 @dataclass(frozen=True)
 class HostOutput:
-    """What a command said."""
+    """The output and exit status of a command."""
 
     stdout: str
     stderr: str
@@ -107,7 +107,7 @@ def _call(*command: str, timeout: float = 240, given: str = "") -> HostOutput:
 
 
 class NamespaceHosts:
-    """A gateway and some nodes on one network. `folder` keeps what is theirs; use as a context manager."""
+    """A context manager for a gateway and nodes on one network, with their files in `folder`."""
 
     def __init__(self, folder: Path, count: int, remotes: Sequence[str] = ()) -> None:
         self.folder = folder
@@ -132,7 +132,7 @@ class NamespaceHosts:
         boards = {name: get_bmc_address(self.addresses[name]) for name in self.names}
         self._at_gateway(
             "ip link set lo up; ip link add br0 address 02:00:00:a8:00:01 type bridge forward_delay 0 mcast_snooping 0;"
-            + "".join(f"ip addr add {one}/24 dev br0;" for one in (GATEWAY, POWER_SWITCH, *boards.values()))
+            + "".join(f"ip addr add {address}/24 dev br0;" for address in (GATEWAY, POWER_SWITCH, *boards.values()))
             + "ip link set br0 up"
         )
         self._switch = PowerSwitchServer(
@@ -152,20 +152,20 @@ class NamespaceHosts:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def on(self, name: str) -> bool:
-        """Is this machine on?"""
+        """Return whether a machine is on."""
         return name in self._first
 
     def powered(self, name: str) -> bool:
-        """Is it on, or about to be?"""
+        """Return whether a machine is on or booting."""
         return self.on(name) or name in self._booting
 
     @property
     def booting(self) -> bool:
-        """Whether a machine is about to be on."""
+        """Whether any machine is booting."""
         return bool(self._booting)
 
     def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> HostOutput:
-        """Have a node's shell run a line."""
+        """Run a line in a node's shell."""
         first = self._first.get(name)
         if first is None:
             return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
@@ -177,12 +177,12 @@ class NamespaceHosts:
         return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", given=text)
 
     def power_on(self, name: str) -> None:
-        """Boot a machine. Its daemons are the caller's."""
+        """Boot a machine without starting its daemons."""
         if name in self._first:
             return
-        own = self.folder / name
+        node_folder = self.folder / name
         isolated = ["--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child"]
-        holder = self._hold("unshare", *isolated, "bash", str(HERE / "host.sh"), name, str(own))
+        holder = self._hold("unshare", *isolated, "bash", str(HERE / "host.sh"), name, str(node_folder))
         first = self._child(holder)
         self._holders[name] = holder
         while Path(f"/proc/{first}/comm").read_text().strip() != "python3":
@@ -202,7 +202,7 @@ class NamespaceHosts:
                 self._lose(node, address)
 
     def power_off(self, name: str) -> None:
-        """The machine loses its power: everything on it ends at once, its files stay."""
+        """Cut a machine's power: its processes end at once and its files remain."""
         if name in self._booting:
             self._booting.pop(name).set()
         if name in self._first:
@@ -212,7 +212,7 @@ class NamespaceHosts:
             self._holders.pop(name).wait()
 
     def _turn(self, name: str, wanted: str) -> None:
-        """What the power switch does. A machine then boots as long as a simulated one, and starts its daemons."""
+        """Switch power. A machine takes as long to boot as a simulated one, then starts its daemons."""
         time.sleep(SWITCHING)
         if wanted == "off":
             self.power_off(name)
@@ -236,7 +236,7 @@ class NamespaceHosts:
             list(pool.map(begin, names))
 
     def fault(self, kind: str, where: Mapping[str, object]) -> None:
-        """Break or mend something, by the names of a session file."""
+        """Inject or repair a fault, named as in a session file."""
         node, host = str(where.get("node")), str(where.get("host"))
         match kind:
             case "power-off":
@@ -248,8 +248,8 @@ class NamespaceHosts:
                 (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(node)
                 self._at_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
             case "cut" | "heal":
-                one, other = map(str, where["between"])  # type: ignore[call-overload]
-                for near, far in ((one, other), (other, one)):
+                first, other = map(str, where["between"])  # type: ignore[call-overload]
+                for near, far in ((first, other), (other, first)):
                     self._reach(near, self.addresses[far], kind == "heal")
             case "unreachable" | "reachable":
                 self._reach(node, host, kind == "reachable")
@@ -272,7 +272,7 @@ class NamespaceHosts:
             _call("nsenter", "-t", str(self._first["gateway"]), "-n", "sh", "-c", line)
 
     def _hold(self, *command: str) -> subprocess.Popen[bytes]:
-        """Start what holds namespaces; it ends with this process."""
+        """Start the process that keeps the namespaces alive; it ends with this process."""
         log = (self.folder / "hosts.log").open("ab")
         return subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log
@@ -280,23 +280,25 @@ class NamespaceHosts:
 
     @staticmethod
     def _child(holder: subprocess.Popen[bytes]) -> int:
-        """The process that `unshare` has started."""
+        """Return the process that `unshare` has started."""
         for _ in range(200):
-            found = Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text().split()
-            if found:
-                return int(found[0])
+            children = Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text().split()
+            if children:
+                return int(children[0])
             time.sleep(0.05)
         raise RuntimeError("namespaces cannot be made here; is this root on Linux?")
 
     def _prepare(self, name: str) -> None:
-        """The files of a server on which the cluster software was installed and configured."""
-        addresses = {one: self.addresses[one] for one in self.members}
-        modules = "\n".join(f"LoadModule {one}_module /usr/lib/apache2/modules/mod_{one}.so" for one in MODULES)
+        """Create the files of a server with the cluster software installed and configured."""
+        addresses = {node: self.addresses[node] for node in self.members}
+        modules = "\n".join(
+            f"LoadModule {module}_module /usr/lib/apache2/modules/mod_{module}.so" for module in MODULES
+        )
         # Multicast would pass where `cut` has taken the way between two addresses.
         conf = format_corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
         files = {
             "/etc/hostname": f"{name}\n",
-            "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"{at} {one}\n" for one, at in self.addresses.items()),
+            "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"{at} {node}\n" for node, at in self.addresses.items()),
             "/etc/corosync/corosync.conf": conf,
             "/etc/httpd/conf/httpd.conf": HTTPD_CONF.format(modules=modules, name=name),
             "/etc/httpd/conf.d/server-status.conf": SERVER_STATUS,

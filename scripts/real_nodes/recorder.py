@@ -1,4 +1,4 @@
-"""Plays a session on real nodes and notes with each input what it answered, and the state wherever it settled."""
+"""Run a session on real nodes, recording each input's output and every settled state."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from scripts.real_nodes.hosts import NamespaceHosts
 Line = dict[str, Any]
 IDLE = ("S_IDLE", "S_NOT_DC")
 QUIET = 7
-"""So long (s) all controllers have nothing to do before a cluster has settled: a dampened attribute may follow."""
+"""Seconds for which all controllers must be idle to count as settled, as a dampened attribute may follow."""
 SEEN = 14
-"""By then (s) every monitor of ten seconds has run once since the last input."""
+"""Seconds after the last input by which every 10-second monitor has run."""
 REACHED = 32
-"""The same where a ping has to give up first, or to begin anew."""
+"""The same when a ping must first time out or recover."""
 LIMIT = 150
 BUSY = """\
 until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
@@ -34,15 +34,15 @@ pidof corosync >/dev/null && pidof pacemakerd >/dev/null || exit
 for daemon in based fenced execd attrd schedulerd controld; do
     pidof pacemaker-$daemon >/dev/null || echo pacemaker-$daemon
 done"""
-"""Pacemaker's daemons that do not run where they should."""
+"""Lists the Pacemaker daemons that should be running but are not."""
 
 
 class NondeterministicRunError(Exception):
-    """Something happened that is chance, and that the simulated nodes do not do."""
+    """The run hit a nondeterministic behaviour that the simulation does not model."""
 
 
 def record(session: Path, recording: Path, folder: Path) -> None:
-    """Play a session file on new nodes whose own files lie in `folder`, and write what came of it."""
+    """Run a session file on new nodes stored in `folder`, and write the recording."""
     head, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
     with NamespaceHosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
         _begin(hosts, head)
@@ -53,7 +53,7 @@ def record(session: Path, recording: Path, folder: Path) -> None:
 
 
 def _begin(hosts: NamespaceHosts, head: Line) -> None:
-    """The scenario of the head. All nodes start at the same time, as the simulated ones have; the first is DC."""
+    """Set up the header's scenario. As in the simulation, all nodes start together and the first is DC."""
     first, *others = hosts.members
     hosts.start(*hosts.names)
     # The controller that has used most processor time wins the election, so the first one gets something to do.
@@ -78,9 +78,9 @@ def _begin(hosts: NamespaceHosts, head: Line) -> None:
 
 
 def _order_states(hosts: NamespaceHosts) -> None:
-    """Bring the nodes' states in the CIB into the order of the simulated ones, the DC's last.
+    """Reorder the node states in the CIB as in the simulation, with the DC's last.
 
-    On real nodes it is chance whose is written first, and among places that are as good as each other it decides.
+    The order is nondeterministic on real nodes, and it breaks ties between equally good nodes.
     """
     first, *others = hosts.members
     status = ET.fromstring(hosts.run(first, "cibadmin -Q -l -o status").stdout)
@@ -91,7 +91,7 @@ def _order_states(hosts: NamespaceHosts) -> None:
 
 
 def _site(hosts: NamespaceHosts) -> list[str]:
-    """Where the web server runs."""
+    """Return where the web server runs."""
     return [name for name in hosts.names if hosts.run(name, WEB).stdout]
 
 
@@ -110,7 +110,7 @@ def _until(done: Callable[[], bool], longest: float = 90) -> None:
 
 
 def _keep_logs(hosts: NamespaceHosts, recording: Path) -> None:
-    """Copy the nodes' logs beside the recording: they tell why."""
+    """Copy the nodes' logs next to the recording, for diagnosis."""
     for name in hosts.names:
         hosts.power_on(name)
         text = hosts.run(name, "cat /var/log/pacemaker/pacemaker.log").stdout
@@ -118,7 +118,7 @@ def _keep_logs(hosts: NamespaceHosts, recording: Path) -> None:
 
 
 class SessionRecorder:
-    """Does one input after the other."""
+    """Applies inputs to real nodes in sequence."""
 
     def __init__(self, hosts: NamespaceHosts) -> None:
         self.hosts = hosts
@@ -126,7 +126,7 @@ class SessionRecorder:
         self._seen_from = self._begun  # when every monitor will have run since the last input
 
     def play(self, line: Line) -> Line:
-        """One input; what it answered, or the state after it where it is to settle, stands with it."""
+        """Apply one input and return it with its output or, for a settle input, the resulting state."""
         if "settle" in line:
             self.settle()
             self._check_daemons()
@@ -144,14 +144,15 @@ class SessionRecorder:
             self.hosts.fault(line["fault"], line)
         far = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")
         self._seen_from = max(self._seen_from, time.monotonic() + (REACHED if far else SEEN))
-        told = {"stdout": answer.stdout, "stderr": answer.stderr, "exit": answer.exit} if answer else {}
-        return line | ({"answer": told} if told else {})
+        result = {"stdout": answer.stdout, "stderr": answer.stderr, "exit": answer.exit} if answer else {}
+        return line | ({"answer": result} if result else {})
 
     def _check_daemons(self) -> None:
-        """Pacemakerd gives up on a dead daemon if it does not reach Corosync at that very moment.
+        """Detect a daemon that pacemakerd has failed to restart.
 
-        It says "until cluster returns", but that never left. So after the death of pacemaker-based, now and then no
-        fencer is started again, and the controller of 2.1.5 does nothing but try to reach it.
+        pacemakerd gives up on a dead daemon if it cannot reach Corosync at that moment. After pacemaker-based dies,
+        the fencer is therefore sometimes not restarted, and the 2.1.5 controller retries its connection
+        indefinitely.
         """
         for name in self.hosts.names:
             missing = self.hosts.run(name, MISSING).stdout.split() if self.hosts.on(name) else []
@@ -159,12 +160,12 @@ class SessionRecorder:
                 raise NondeterministicRunError(f"{', '.join(missing)} was not started again on {name}")
 
     def _ask(self, at: str, line: str) -> str:
-        """What a line prints. A Pacemaker Remote node without a connection would think of the cluster for minutes."""
+        """Return a line's output, with a timeout because a disconnected Pacemaker Remote node blocks for minutes."""
         about_cluster = line.startswith(("crm_mon", "cibadmin"))
         return "" if about_cluster and at in self.hosts.remotes else self.hosts.run(at, line).stdout
 
     def settle(self) -> None:
-        """Wait until the controllers have had nothing to do for a while, and all monitors have run."""
+        """Wait until the controllers have been idle for a while and all monitors have run."""
         begun = quiet = time.monotonic()
         while True:
             states = [self.hosts.run(name, STATE).stdout.strip() for name in self.hosts.members if self.hosts.on(name)]

@@ -1,4 +1,4 @@
-"""Sessions as learners have them: things break, are looked at, and are mended, or not. A seed always makes the same."""
+"""Generate seeded random sessions in which a learner injects, inspects and sometimes repairs faults."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ systemctl stop pacemaker | systemctl start pacemaker
 systemctl restart pacemaker
 systemctl stop pacemaker corosync | systemctl start corosync pacemaker""",
 }
-"""By weight: what is typed, and what takes it back."""
+"""Weighted commands, each with the command that reverts it."""
 OWN = """\
 crm configure location l-own d1 {score}: {node} | crm configure delete l-own
 crm configure colocation c-own inf: d1 web | crm configure delete c-own
@@ -78,7 +78,7 @@ pcs resource delete d1
 pcs resource move d1 {node} | pcs resource clear d1
 pcs constraint location d1 prefers {node}={score}
 pcs constraint colocation add d1 with web INFINITY"""
-"""The same for a resource of the learner's own."""
+"""The same for a resource that the learner created."""
 MAKING = (
     "crm configure primitive d1 ocf:pacemaker:Dummy op monitor interval=10s",
     "pcs resource create d1 ocf:pacemaker:Dummy",
@@ -105,7 +105,7 @@ colocation three-not-with-web -100: three web
 order each-then-three Optional: eaches three
 location two-here two 50: node2
 """
-"""What some sessions have beside the tutorial's site, whose defaults are milder there."""
+"""Extra configuration for some sessions, in addition to the tutorial's and with milder defaults."""
 MILDER = {
     "no-quorum-policy=ignore": "no-quorum-policy=stop",
     "INFINITY migration-threshold=3": "100 migration-threshold=2",
@@ -142,11 +142,11 @@ BREAKING = (
     (f"mv {CONF} /root/httpd.conf", f"mv /root/httpd.conf {CONF}"),
     (f"echo Nonsense >> {CONF}", f"sed -i /Nonsense/d {CONF}"),
 )
-"""What breaks the web server's configuration, and what mends that."""
+"""Commands that break the web server's configuration, and their repairs."""
 
 
 class SessionGenerator:
-    """One learner at a cluster. `mends` keeps what would undo the things that were done."""
+    """Generates the inputs of one learner; `mends` holds the pending repairs."""
 
     def __init__(self, seed: int, nodes: tuple[str, ...], larger: bool) -> None:
         self.larger = larger
@@ -158,7 +158,7 @@ class SessionGenerator:
         self.own = False
 
     def session(self) -> list[Line]:
-        """Some deeds with time between them; it ends settled."""
+        """Generate actions separated by pauses, ending in a settled state."""
         for _ in range(self.chance.randint(4, 7)):
             mend = self.mends and self.chance.random() < 0.4
             lines = self.mends.pop(self.chance.randrange(len(self.mends))) if mend else self._deed()
@@ -170,7 +170,7 @@ class SessionGenerator:
         return self.lines
 
     def _pause(self) -> None:
-        """Let time pass. Deeds whose effect comes sooner or later by chance are waited for."""
+        """Let time pass, settling after actions whose timing is nondeterministic."""
         drawn = self.chance.random()
         if drawn < 0.65 or self._takes_time(self.lines[-1]):
             self.lines.append({"settle": True})
@@ -184,7 +184,7 @@ class SessionGenerator:
             at = self.nodes[0] if self.chance.random() < 0.75 and self.nodes[0] not in self.off else node
             return [{"at": at, "run": self.chance.choice(KILLS)}]
         if drawn < 0.27:
-            daemon = self.chance.choice([*(f"pacemaker-{one}" for one in DAEMONS), "pacemakerd", "corosync"])
+            daemon = self.chance.choice([*(f"pacemaker-{daemon}" for daemon in DAEMONS), "pacemakerd", "corosync"])
             return [{"at": node, "run": f"kill -9 $(pidof {daemon})"}]
         if drawn < 0.33:
             breaks, mends = self.chance.choice(BREAKING)
@@ -196,23 +196,23 @@ class SessionGenerator:
 
     @staticmethod
     def _takes_time(line: Line) -> bool:
-        """Whether it is chance how soon this has its effect: hosts boot at once, simulated machines do not."""
+        """Return whether an input's timing differs on real hosts, which boot faster than simulated machines."""
         typed = line.get("run", "")
         return typed in KILLS or typed.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
 
     def _somewhere(self) -> str:
-        """A node that is on."""
-        return self.chance.choice([one for one in self.nodes if one not in self.off])
+        """Return a node that is on."""
+        return self.chance.choice([candidate for candidate in self.nodes if candidate not in self.off])
 
-    def _command(self, own: bool) -> list[Line]:
+    def _command(self, custom: bool) -> list[Line]:
         at = self._somewhere()
-        if own and not self.own:
+        if custom and not self.own:
             self.own = True
             return [{"at": at, "run": self.chance.choice(MAKING)}]
         weights = [weight * text.count("\n") for weight, text in COMMANDS.items()]
         listed = (
             OWN
-            if own
+            if custom
             else WITH_LARGER
             if self.larger and self.chance.random() < 0.7
             else self.chance.choices(list(COMMANDS.values()), weights)[0]
@@ -225,7 +225,7 @@ class SessionGenerator:
         return [{"at": at, "run": line}]
 
     def _fault(self, node: str) -> list[Line]:
-        others = [one for one in self.nodes if one != node]
+        others = [candidate for candidate in self.nodes if candidate != node]
         kinds: list[tuple[str, str, list[Line]]] = [
             ("cut", "heal", [{"between": [node, other]} for other in others]),
             ("host-down", "host-up", [{"host": GATEWAY}]),
@@ -241,7 +241,7 @@ class SessionGenerator:
 
 
 def generate_session(seed: int) -> list[Line]:
-    """A session's head and inputs. Every other one has three nodes, half of them have more than the tutorial's site."""
+    """Generate a header and inputs. Half of the sessions have three nodes, and half have extra resources."""
     nodes = tuple(ADDRESSES)[: 3 if seed % 2 else 2]
     larger = seed // 2 % 2 == 1
     head = {"hasim": 1, "scenario": "tutorial", "dialect": "2.1", "nodes": list(nodes), "about": f"random, seed {seed}"}

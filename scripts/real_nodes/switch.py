@@ -1,7 +1,7 @@
-"""What can cut the hosts' power: fence agents ask it over the network to switch nodes off and on.
+"""A network power switch through which fence agents turn the hosts off and on.
 
-There is one power switch, whose outlets are the nodes' names or their numbers from 1, and a board in each node, which
-switches that node whatever the outlet is called.
+Its outlets are addressed by node name or by number from 1. Each node also has a BMC, which switches that node
+regardless of the outlet requested.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ NEW_NETWORK = 0x40000000
 
 @dataclass(frozen=True)
 class PowerOutlets:
-    """The machines, and what can be done with them."""
+    """The machines and their power controls."""
 
     boards: Mapping[str, str]
-    """The address of each machine's board."""
+    """The address of each machine's BMC."""
     on: Callable[[str], bool]
     """Whether an outlet has power."""
     turn: Callable[[str, str], None]
@@ -32,26 +32,26 @@ class PowerOutlets:
 
 
 def listen_in_namespace(first: int) -> socket.socket:
-    """A socket that waits for fence agents in the network of the process `first`."""
-    found: list[socket.socket] = []
+    """Return a socket that listens for fence agents in the network namespace of the process `first`."""
+    sockets: list[socket.socket] = []
 
     def open_it() -> None:
         network = os.open(Path(f"/proc/{first}/ns/net"), os.O_RDONLY)
         if not ctypes.CDLL(None, use_errno=True).setns(network, NEW_NETWORK):
-            found.append(socket.create_server(("", PORT), backlog=16))
+            sockets.append(socket.create_server(("", PORT), backlog=16))
         os.close(network)
 
     # A thread of its own enters the network, so that the others stay where they are.
     entering = threading.Thread(target=open_it)
     entering.start()
     entering.join()
-    if not found:
+    if not sockets:
         raise RuntimeError("the power switch cannot enter the network")
-    return found[0]
+    return sockets[0]
 
 
 class PowerSwitchServer:
-    """Serves who comes to the door until `close` is called."""
+    """Serves fence agents until `close` is called."""
 
     def __init__(self, door: socket.socket, outlets: PowerOutlets) -> None:
         self._outlets = outlets
@@ -60,7 +60,7 @@ class PowerSwitchServer:
         threading.Thread(target=self._serve, daemon=True).start()
 
     def close(self) -> None:
-        """Answer nobody any more."""
+        """Stop serving."""
         with suppress(OSError):  # Only Linux can shut down a listening socket.
             self._door.shutdown(socket.SHUT_RDWR)
         self._door.close()
@@ -74,7 +74,7 @@ class PowerSwitchServer:
             threading.Thread(target=self._answer, args=(line,), daemon=True).start()
 
     def _answer(self, line: socket.socket) -> None:
-        """Serve one after the other. Who has lost its power by then does not answer the greeting."""
+        """Serve clients one at a time. A client that has lost power does not respond to the greeting."""
         with line, self._doing:
             line.settimeout(1)
             try:
@@ -86,18 +86,18 @@ class PowerSwitchServer:
                 return  # who asked has lost its power, or the way to it is cut
 
     def _machine(self, plug: str, address: str) -> str:
-        """The machine that an outlet belongs to, for who came to this address; "" if there is none."""
+        """Return the machine for an outlet requested at this address, or "" if there is none."""
         names = tuple(self._outlets.boards)
-        own = [name for name, board in self._outlets.boards.items() if board == address]
-        if own:
-            return own[0]
+        machines = [name for name, board in self._outlets.boards.items() if board == address]
+        if machines:
+            return machines[0]
         if plug.isdecimal():
             return names[int(plug) - 1] if 1 <= int(plug) <= len(names) else ""
         return plug if plug in names else ""
 
     def _do(self, name: str, command: str) -> str:
         if command == "list":
-            return " ".join(f"{number},{one}" for number, one in enumerate(self._outlets.boards, 1))
+            return " ".join(f"{number},{machine}" for number, machine in enumerate(self._outlets.boards, 1))
         if not name:
             return "unknown"
         if command == "status":

@@ -1,4 +1,4 @@
-"""The command `hasim`: exit statuses and clear lines for whatever it is given."""
+"""The `hasim` command: exit statuses and error messages."""
 
 from __future__ import annotations
 
@@ -226,7 +226,7 @@ def test_a_table_that_cannot_be_written_is_printed(tmp_path: Path, capsys: pytes
 
 
 def test_no_session_steers_the_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """What a stranger's session prints is shown, and its escape sequences are not obeyed."""
+    """Escape sequences in an untrusted session are displayed, not interpreted."""
     file = tmp_path / "s.jsonl"
     lines = [
         {"hasim": 1, "scenario": "bare"},

@@ -15,7 +15,7 @@ LANGUAGES = pytest.mark.parametrize("lang", misconceptions.GUIDES)
 @LANGUAGES
 def test_the_table_of_misconceptions_is_up_to_date(lang: str) -> None:
     text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
-    assert misconceptions.guide(text, lang) == text  # python -m docs.generators.misconceptions
+    assert misconceptions.render_guide(text, lang) == text  # python -m docs.generators.misconceptions
 
 
 def minutes(lang: str) -> dict[int, int]:

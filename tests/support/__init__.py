@@ -13,7 +13,7 @@ from scripts import ROOT as ROOT
 
 DATA = ROOT / "tests" / "data"
 SEED = 1
-"""What drawn tests draw from: always this one, unless `pytest --hypothesis-seed=N` sets it (tests/conftest.py)."""
+"""The seed of randomized tests, unless overridden by `pytest --hypothesis-seed=N` (see tests/conftest.py)."""
 SELF_CONTAINED = False
 """Whether the running test is in a tier that may use only the repository and pip packages."""
 
@@ -24,13 +24,13 @@ def _check_tier(needed: str) -> None:
 
 
 def generate_seeds(count: int, first: int = 0) -> range:
-    """Seeds for so many cases of our own generators, from `first` on; other ones for another `SEED`."""
+    """Return the seeds for a number of generated cases, starting at `first` and offset by `SEED`."""
     first += (SEED - 1) * 1_000_000
     return range(first, first + count)
 
 
 def require_shared(*parts: str) -> Path:
-    """A file or folder of the reference recordings; skips the test where it is absent."""
+    """Return a file or folder of the reference recordings; skips the test where it is absent."""
     _check_tier("/".join(parts))
     path = RECORDINGS.joinpath(*parts)
     if not path.exists():
@@ -46,7 +46,7 @@ def list_recordings(folder: str, pattern: str) -> list[Path]:
 
 
 def require_program(name: str) -> str:
-    """The path of a real program; skips the test where it is absent."""
+    """Return the path of a real program; skips the test where it is absent."""
     _check_tier(name)
     path = shutil.which(name)
     if path is None:

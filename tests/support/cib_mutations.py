@@ -1,7 +1,4 @@
-"""Ways to spoil a CIB: what a slip of the hand, a bad script or ill will makes of one.
-
-`mutate(cib)` draws a CIB with one to four mutations; `HOSTILE` are whole documents that nobody writes in good faith.
-"""
+"""Hypothesis strategies that corrupt a CIB. `mutate(cib)` applies one to four mutations."""
 
 from __future__ import annotations
 
@@ -64,26 +61,26 @@ ATTRIBUTES = (
 
 
 def list_element_paths(root: Element) -> list[tuple[int, ...]]:
-    """The paths of all elements below the root, as child numbers."""
-    found: list[tuple[int, ...]] = []
+    """Return the paths of all elements below the root, as child numbers."""
+    paths: list[tuple[int, ...]] = []
     stack: list[tuple[Element, tuple[int, ...]]] = [(root, ())]
     while stack:
         element, path = stack.pop()
         for number, child in enumerate(element.children):
-            found.append((*path, number))
+            paths.append((*path, number))
             stack.append((child, (*path, number)))
-    return found
+    return paths
 
 
 def get_element(root: Element, path: tuple[int, ...]) -> Element:
-    """The element that a path leads to."""
+    """Return the element that a path leads to."""
     for number in path:
         root = root.children[number]
     return root
 
 
 def replace_element(root: Element, path: tuple[int, ...], by: tuple[Element, ...]) -> Element:
-    """A copy of the tree with one element replaced by some."""
+    """Return a copy of the tree with one element replaced by any number of others."""
     number, *rest = path
     children = list(root.children)
     children[number : number + 1] = [replace_element(children[number], tuple(rest), by)] if rest else by
@@ -92,7 +89,7 @@ def replace_element(root: Element, path: tuple[int, ...], by: tuple[Element, ...
 
 @st.composite
 def mutate(draw: st.DrawFn, cibs: st.SearchStrategy[Cib] | None = None) -> Cib:
-    """A CIB, spoilt in one to four places."""
+    """Draw a CIB with one to four mutations."""
     root = draw(cibs if cibs is not None else clusters()).root
     for _ in range(draw(st.integers(1, 4))):
         paths = list_element_paths(root)
@@ -139,7 +136,7 @@ def _mutation(draw: st.DrawFn, root: Element, paths: list[tuple[int, ...]]) -> E
 
 @st.composite
 def _value(draw: st.DrawFn, root: Element) -> str:
-    """Something absurd, or something that stands elsewhere in the document."""
+    """Draw an absurd value, or one that occurs elsewhere in the document."""
     if draw(st.booleans()):
         return draw(st.sampled_from(ABSURD))
     return draw(st.sampled_from(sorted({value for element in root.walk() for value in element.attributes.values()})))

@@ -18,11 +18,11 @@ from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 
 MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
-"""So many examples of each property, in place of the usual number."""
+"""Overrides the number of examples per property."""
 
 
 def make_settings(examples: int) -> settings:
-    """Settings for so many examples, of whatever size, without a word about each."""
+    """Return quiet settings for a number of examples of any size."""
     return settings(
         max_examples=MORE or examples,
         deadline=None,
@@ -40,7 +40,7 @@ STICKINESS = ("0", "1", "100", "INFINITY", "-1")
 
 @dataclass(frozen=True, slots=True)
 class ClusterFeatures:
-    """What a drawn cluster may hold; everything by default."""
+    """The features that a generated cluster may have; all by default."""
 
     max_nodes: int = 6
     max_resources: int = 5
@@ -62,7 +62,7 @@ class ClusterFeatures:
 
 @dataclass(frozen=True, slots=True)
 class ResourceDraft:
-    """A top-level resource as drawn: its primitives, and what wraps them."""
+    """A generated top-level resource: its primitives and their containers."""
 
     id: str
     kind: str
@@ -81,7 +81,7 @@ class ResourceDraft:
 
 
 def name_value_set(tag: str, id: str, values: Mapping[str, str]) -> list[Element]:
-    """A set of name/value pairs, or nothing for no pairs."""
+    """Return a set of name/value pairs, or nothing for no pairs."""
     pairs = tuple(
         Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items()
     )
@@ -260,7 +260,7 @@ class HistoryBuilder:
     entries: dict[str, Element] = field(default_factory=dict)
 
     def record(self, task: str, rc: int, target: int, interval: int = 0, at: int = NOW - 3600, call: int = 0) -> None:
-        """Add the result of an operation; an older entry of the same id goes."""
+        """Record an operation result, replacing any entry with the same id."""
         call = call or self._next_call()
         key = f"{self.resource}_{task}_{interval}"
         ids = [key if interval else f"{self.resource}_last_0"]
@@ -296,14 +296,14 @@ class HistoryBuilder:
         return self.calls
 
     def element(self) -> Element:
-        """The history as it stands in the status section."""
+        """Return the history as it stands in the status section."""
         attributes = {"id": self.resource, "class": "ocf", "provider": "pacemaker", "type": self.agent}
         return Element("lrm_resource", attributes, tuple(self.entries.values()))
 
 
 @dataclass(slots=True)
 class NodeDraft:
-    """One node's part of the status section while it is drawn."""
+    """One node's part of the status section during generation."""
 
     name: str
     id: str
@@ -313,7 +313,7 @@ class NodeDraft:
     calls: int = 1
 
     def element(self) -> Element | None:
-        """The ``node_state``; None for a node that was never seen."""
+        """Return the ``node_state``; None for a node that was never seen."""
         if self.state == "unseen":
             return None
         up = self.state == "online"
@@ -423,7 +423,7 @@ def _node_drafts(draw: st.DrawFn, count: int, features: ClusterFeatures) -> list
 
 @st.composite
 def clusters(draw: st.DrawFn, features: ClusterFeatures | None = None) -> Cib:
-    """A whole CIB, configuration and status, as `features` allow."""
+    """Draw a CIB with configuration and status, limited to `features`."""
     features = features or ClusterFeatures()
     count = draw(st.integers(2, features.max_nodes))
     drafts = draw(_node_drafts(count, features))
@@ -465,15 +465,15 @@ def _node_element(draw: st.DrawFn, node: NodeDraft, features: ClusterFeatures) -
 def _constraints(
     draw: st.DrawFn, specs: Sequence[ResourceDraft], nodes: Sequence[str], features: ClusterFeatures
 ) -> list[Element]:
-    found = []
+    constraints = []
     names = [spec.id for spec in specs]
     if features.locations:
-        found += [draw(_location(number, names, nodes)) for number in range(draw(st.integers(0, 3)))]
+        constraints += [draw(_location(number, names, nodes)) for number in range(draw(st.integers(0, 3)))]
     if len(specs) > 1 and features.colocations:
-        found += [draw(_colocation(number, specs)) for number in range(draw(st.integers(0, 2)))]
+        constraints += [draw(_colocation(number, specs)) for number in range(draw(st.integers(0, 2)))]
     if len(specs) > 1 and features.orders:
-        found += [draw(_order(number, specs)) for number in range(draw(st.integers(0, 2)))]
-    return found
+        constraints += [draw(_order(number, specs)) for number in range(draw(st.integers(0, 2)))]
+    return constraints
 
 
 def build_cib(
@@ -486,7 +486,7 @@ def build_cib(
     *,
     quorum: str = "1",
 ) -> Cib:
-    """Put the drawn parts together."""
+    """Assemble the generated parts into a CIB."""
     configuration = Element(
         "configuration",
         {},

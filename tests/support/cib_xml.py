@@ -12,7 +12,7 @@ def nvpairs(id_: str, tag: str, values: dict[str, str]) -> str:
 
 def primitive(id_: str, agent: str, interval: str = "10s", **parameters: str) -> str:
     kind, *provider, type_ = agent.split(":")
-    names = f'class="{kind}" type="{type_}"' + "".join(f' provider="{one}"' for one in provider)
+    names = f'class="{kind}" type="{type_}"' + "".join(f' provider="{part}"' for part in provider)
     op = f'<operations><op id="{id_}-m" name="monitor" interval="{interval}"/></operations>'
     return f'<primitive id="{id_}" {names}>{nvpairs(id_, "instance_attributes", parameters)}{op}</primitive>'
 

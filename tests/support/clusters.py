@@ -1,4 +1,4 @@
-"""Worlds for the tests of the simulation, and short words for what is done to them."""
+"""Worlds and input shorthands for simulation tests."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ assert shell_runner, "units run commands, which the shell provides"
 
 
 def tutorial(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
-    """The tutorial's cluster, settled."""
+    """Return the tutorial's cluster, settled."""
     return build_initial_world({"scenario": "tutorial", "dialect": dialect, **head})
 
 
 def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
-    """A cluster without a configuration."""
+    """Return a cluster without a configuration."""
     return build_initial_world({"scenario": "two-servers", "dialect": dialect, **head})
 
 
 def after(world: World, *deeds: Deed, settled: bool = True) -> World:
-    """The world after each of these deeds, settled in between."""
-    for deed in deeds:
+    """Apply each input in turn, settling after each, and return the world."""
+    for step in deeds:
         stage = MutableCluster(world)
-        deed(stage)
+        step(stage)
         if settled:
             assert settle(stage)
         world = stage.freeze()
@@ -60,7 +60,7 @@ def kill_daemon(node: str, name: str) -> Deed:
 
 
 def fault(name: str, **where: object) -> Deed:
-    """A fault from outside."""
+    """Return an input that injects a fault."""
     return lambda stage: apply_fault(stage, name, where)
 
 
@@ -92,7 +92,7 @@ def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
 
 
 def cleanup(resource: str, node: str) -> Deed:
-    """What crm_resource --cleanup asks for."""
+    """Return the request that ``crm_resource --cleanup`` sends."""
 
     def deed(stage: MutableCluster) -> None:
         access = LiveCluster(stage, "node1")

@@ -1,4 +1,4 @@
-"""How hasim fares in Pacemaker's scheduler regression suite: six judgements a case."""
+"""Run hasim against Pacemaker's scheduler regression suite, with six checks per case."""
 
 from __future__ import annotations
 
@@ -21,19 +21,19 @@ REFUSED = 3
 
 @dataclass(slots=True)
 class CaseVerdict:
-    """What is right about one case; nothing is judged where the input is refused."""
+    """The checks that one case passes; none are made if its input is unsupported."""
 
     refused: bool = False
     right: set[str] = field(default_factory=set)
 
 
 def list_cases() -> list[str]:
-    """The names of the cases at hand."""
+    """List the names of the available cases."""
     return sorted(path.stem for path in (SUITE / "xml").glob("*.xml"))
 
 
 def load_baseline() -> dict[str, list[str]]:
-    """Tier -> the cases that must stay right."""
+    """Map each tier to the cases that must keep passing."""
     kept: dict[str, list[str]] = json.loads(RATCHET.read_text(encoding="utf-8"))
     return kept
 
@@ -51,7 +51,7 @@ def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
         return CaseVerdict()
     expected = _without_validation((SUITE / "summary" / f"{name}.summary").read_text(encoding="utf-8"))
     want, got = _sections(expected), _sections(report.stdout)
-    found = {
+    checks = {
         "transition": sorted(want["Transition Summary:"]) == sorted(got["Transition Summary:"]),
         "actions": sorted(want["Executing Cluster Transition:"]) == sorted(got["Executing Cluster Transition:"]),
         "status": want["Revised Cluster Status:"] == got["Revised Cluster Status:"],
@@ -60,7 +60,7 @@ def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
         "graph": _graph(graph.read_text(encoding="utf-8"))
         == _graph((SUITE / "exp" / f"{name}.exp").read_text(encoding="utf-8")),
     }
-    return CaseVerdict(right={tier for tier, right in found.items() if right})
+    return CaseVerdict(right={tier for tier, right in checks.items() if right})
 
 
 def _without_validation(text: str) -> str:
@@ -68,14 +68,14 @@ def _without_validation(text: str) -> str:
 
 
 def _sections(text: str) -> dict[str, list[str]]:
-    found: dict[str, list[str]] = defaultdict(list)
+    sections: dict[str, list[str]] = defaultdict(list)
     title = ""
     for line in text.splitlines():
         if line and not line.startswith(" ") and line.rstrip().endswith(":"):
             title = line.rstrip()
         elif line.strip():
-            found[title].append(" ".join(line.split()))
-    return found
+            sections[title].append(" ".join(line.split()))
+    return sections
 
 
 def _words(text: str) -> list[list[str]]:
@@ -87,7 +87,7 @@ def _lines(text: str) -> list[str]:
 
 
 def _graph(text: str) -> dict[str, list[str]]:
-    """Every action with all its attributes, and its inputs; ids are kept, the feature set is not."""
+    """Return every action with all its attributes, and its inputs; ids are kept, the feature set is not."""
     rows: dict[str, list[str]] = {}
     for synapse in ET.fromstring(text).iter("synapse"):
         inputs = sorted(_key(element) for trigger in synapse.iter("trigger") for element in trigger)

@@ -1,4 +1,4 @@
-"""Runs the real crm many times from one start of the interpreter.
+"""A fork server that runs the real crm many times with one interpreter start-up.
 
 The real program takes half a second to start and thirty milliseconds to work. This script, run by the Python that crm
 is installed for, loads crm's code once as its own start script does and then forks for each run: the child gets its
@@ -21,7 +21,7 @@ from query_cache import run_cached
 
 sys.argv = ["/usr/sbin/crm"]
 sys.path.insert(0, "/usr/sbin")
-sys.path = [each for each in sys.path if os.path.abspath(each) != os.path.dirname(os.path.abspath(__file__))]
+sys.path = [entry for entry in sys.path if os.path.abspath(entry) != os.path.dirname(os.path.abspath(__file__))]
 
 from crmsh import log  # noqa: E402
 

@@ -1,4 +1,4 @@
-"""The real crm and hasim's on the same file: one call after the other, compared in all that can be seen."""
+"""Differential testing of crm: run the real and the simulated program on the same file and compare."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SERVER = Path(__file__).with_name("crm_server.py")
 
 @dataclass(frozen=True, slots=True)
 class CrmOutput:
-    """What a run of crm said, and its exit status."""
+    """The output and exit status of a crm run."""
 
     exit: int
     stdout: str
@@ -32,12 +32,12 @@ class CrmOutput:
 
 
 def make_environment(folder: PurePath) -> dict[str, str]:
-    """What leads the real tools and ours to files in `folder` and nowhere else."""
+    """Return an environment that confines the real and simulated tools to `folder`."""
     return {"CIB_shadow_dir": str(folder), "COROSYNC_MAIN_CONFIG_FILE": str(folder / "corosync.conf")}
 
 
 class RealCrm:
-    """The real program, started once, and only if something is asked that it was not asked before."""
+    """The real crm, started once and only on a cache miss."""
 
     def __init__(self) -> None:
         self._program = require_program("crm")
@@ -54,7 +54,7 @@ class RealCrm:
         )
 
     def run(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> CrmOutput:
-        """Run crm in `folder`, where the file cib.xml is its cluster and its home is."""
+        """Run crm with `folder` as its home and ``cib.xml`` in it as its cluster."""
         beside = [path for path in map(Path, arguments) if path.is_absolute() and path.is_relative_to(folder.parent)]
         question = [arguments, stdin, str(folder)]
         places = [folder, *beside]
@@ -77,7 +77,7 @@ class RealCrm:
 
 @cache
 def get_real_crm() -> RealCrm:
-    """The one real crm of this test run."""
+    """Return the shared instance for this test run."""
     return RealCrm()
 
 
@@ -119,17 +119,19 @@ class CrmCall:
 
 
 _ADDRESS = re.compile("0x7[0-9a-f]{11}")
-"""The real crm names a comment by an address in its memory, another one in each run."""
+"""The real crm names a comment by its memory address, which differs between runs."""
 
 
-def _comparable(said: CrmOutput) -> CrmOutput:
-    """Of several dangling references and missing agents the real checker tells the one or the other first."""
-    return CrmOutput(said.exit, _ADDRESS.sub("0x7f0000000450", said.stdout), "\n".join(sorted(said.stderr.split("\n"))))
+def _comparable(output: CrmOutput) -> CrmOutput:
+    """Normalize output: the real checker reports dangling references and missing agents in arbitrary order."""
+    return CrmOutput(
+        output.exit, _ADDRESS.sub("0x7f0000000450", output.stdout), "\n".join(sorted(output.stderr.split("\n")))
+    )
 
 
-def has_crashed(said: CrmOutput) -> bool:
-    """Whether the real crm ended with a fault of its own."""
-    return "Traceback (most recent call last)" in said.stderr
+def has_crashed(output: CrmOutput) -> bool:
+    """Return whether the real crm crashed."""
+    return "Traceback (most recent call last)" in output.stderr
 
 
 _NAMED_FAULTS = (
@@ -142,17 +144,17 @@ _NAMED_FAULTS = (
     "in cli_format",  # operations whose statement is empty
     "in cli_path",
 )
-"""Where in its own code the real crm ends with a fault instead of an answer."""
+"""The known crash sites of the real crm."""
 
 
-def find_crash_site(said: CrmOutput) -> str:
-    """Where in its own code it ended so; empty for a place that has no name here."""
-    return next((each for each in reversed(_NAMED_FAULTS) if each in said.stderr), "")
+def find_crash_site(output: CrmOutput) -> str:
+    """Return the name of the crash site, or an empty string for an unknown one."""
+    return next((site for site in reversed(_NAMED_FAULTS) if site in output.stderr), "")
 
 
 @dataclass(frozen=True)
 class CrmComparison:
-    """What one call came to in the real crm and here, the CIB file afterwards included."""
+    """The real and simulated results of one call, including the resulting CIB file."""
 
     call: CrmCall
     theirs: CrmOutput
@@ -162,12 +164,12 @@ class CrmComparison:
 
     @property
     def crashed(self) -> bool:
-        """Whether there is nothing to compare with."""
+        """Whether the real crm crashed, leaving nothing to compare."""
         return has_crashed(self.theirs)
 
     @property
     def is_identical(self) -> bool:
-        """Whether words, exit status and file are the same."""
+        """Whether output, exit status and file are identical."""
         if _comparable(self.theirs) != _comparable(self.ours):
             return False
         theirs, ours = self.their_cib, self.our_cib
@@ -180,30 +182,30 @@ class CrmComparison:
         if self.theirs.exit != self.ours.exit:
             lines.append(f"exit status: real {self.theirs.exit}, ours {self.ours.exit}")
         theirs, ours = _comparable(self.theirs), _comparable(self.ours)
-        for what, real, own in (
+        for label, real, simulated_text in (
             ("stdout", theirs.stdout, ours.stdout),
             ("stderr", theirs.stderr, ours.stderr),
             ("cib", self.their_cib.text(), self.our_cib.text()),
         ):
-            if what != "cib" or self.their_cib.configuration != self.our_cib.configuration:
-                pieces = real.split("\n"), own.split("\n")
-                lines += difflib.unified_diff(*pieces, f"real {what}", f"our {what}", n=0, lineterm="")
+            if label != "cib" or self.their_cib.configuration != self.our_cib.configuration:
+                pieces = real.split("\n"), simulated_text.split("\n")
+                lines += difflib.unified_diff(*pieces, f"real {label}", f"our {label}", n=0, lineterm="")
         return "\n".join(lines)
 
 
 def compare_calls(cib: str, calls: Iterable[CrmCall], folder: Path) -> Iterator[CrmComparison]:
-    """Make the calls one after the other on a file with that CIB, in `folder`, both ways.
+    """Run the calls in order through both programs, on a CIB file in `folder`.
 
-    After each call hasim goes on from the real one's file, so that a difference is told once.
+    After each call hasim continues from the real program's file, so that a difference is reported only once.
     """
     path = folder / "cib.xml"
     path.write_text(cib, encoding="utf-8")
-    own = SimulatedCrm(cib, folder)
+    simulated = SimulatedCrm(cib, folder)
     for call in calls:
         theirs = get_real_crm().run(call.arguments, call.stdin, folder)
-        ours = own.run(call.arguments, call.stdin)
+        ours = simulated.run(call.arguments, call.stdin)
         text = path.read_text(encoding="utf-8")
-        found = CrmComparison(call, theirs, ours, Cib.parse(text), Cib.parse(own.cluster.text))
-        if not found.is_identical:
-            own.cluster = CibFile(text)
-        yield found
+        comparison = CrmComparison(call, theirs, ours, Cib.parse(text), Cib.parse(simulated.cluster.text))
+        if not comparison.is_identical:
+            simulated.cluster = CibFile(text)
+        yield comparison

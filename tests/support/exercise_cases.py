@@ -1,7 +1,7 @@
-"""What the exercises are tested with: an accepted solution, and for each slip a wrong answer that shows it.
+"""Test cases for exercises: an accepted solution, and a wrong answer for each misconception.
 
-Solutions stand here and not beside the exercises, so that no lesson can show them. One module a lesson in
-`tests/course/solutions`, each with a tuple `CASES`.
+Solutions are kept out of the package so that no lesson can reveal them. `tests/course/solutions` has one module per
+lesson, each with a tuple `CASES`.
 """
 
 from collections.abc import Mapping
@@ -16,9 +16,9 @@ SETTLE: Mapping[str, Any] = {"settle": True}
 
 @dataclass(frozen=True, slots=True)
 class ExerciseCase:
-    """One exercise: inputs that solve a task (a question needs none), and for each slip inputs that fall into it.
+    """The inputs that solve an exercise (none for a question), and those that exhibit each misconception.
 
-    `also_right` are other ways that are as right: another tool, another order, an equally good configuration.
+    `also_right` holds alternative solutions: another tool, another order or an equivalent configuration.
     """
 
     name: str
@@ -28,17 +28,17 @@ class ExerciseCase:
 
 
 def typed(node: str, *lines: str) -> Inputs:
-    """Command lines on a node, the cluster left to settle after each."""
-    return tuple(each for line in lines for each in ({"at": node, "run": line}, SETTLE))
+    """Return inputs that run command lines on a node, settling after each."""
+    return tuple(step for line in lines for step in ({"at": node, "run": line}, SETTLE))
 
 
 def power_cycle(node: str) -> Inputs:
-    """The node crashes, and later comes back."""
+    """Return inputs that power a node off and later on again."""
     return ({"fault": "power-off", "node": node}, SETTLE, {"fault": "power-on", "node": node}, SETTLE)
 
 
 def cases() -> dict[str, ExerciseCase]:
-    """All cases by the name of their exercise."""
+    """Return all cases by the name of their exercise."""
     folder = Path(__file__).parents[1] / "course" / "solutions"
     modules = [import_module(f"tests.course.solutions.{path.stem}") for path in sorted(folder.glob("[lx]*.py"))]
     return {case.name: case for module in modules for case in module.CASES}

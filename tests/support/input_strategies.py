@@ -1,4 +1,4 @@
-"""Hypothesis strategies for what a learner may do to a session's world: the inputs of a session file."""
+"""Hypothesis strategies for session inputs."""
 
 from __future__ import annotations
 
@@ -131,7 +131,7 @@ ONE_NODE = ("power-off", "power-on", "power-on", "unplug", "plug", "plug")
 
 
 def worlds() -> st.SearchStrategy[str]:
-    """The name of a world to begin with, see :func:`start_session`."""
+    """Return the name of a world to begin with, see :func:`start_session`."""
     return st.sampled_from(["tutorial 2.1", "tutorial 1.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 
 
@@ -146,12 +146,12 @@ def _origin(name: str) -> Session:
 
 
 def start_session(name: str) -> Session:
-    """A session of its own in the world of that name."""
+    """Start a new session in the named world."""
     return _origin(name).fork(name)
 
 
 def inputs() -> st.SearchStrategy[Data]:
-    """One input. Nodes are drawn as numbers, see :func:`resolve_nodes`."""
+    """Return one input. Nodes are drawn as numbers, see :func:`resolve_nodes`."""
     node, pair = st.integers(0, 3), st.tuples(st.integers(0, 3), st.integers(1, 3))
     hosts = st.sampled_from([GATEWAY, VIP])
     return st.one_of(
@@ -178,12 +178,12 @@ def inputs() -> st.SearchStrategy[Data]:
 
 
 def resolve_nodes(data: Data, nodes: tuple[str, ...]) -> Data:
-    """The same input with names for the numbers of nodes."""
-    found = dict(data)
+    """Replace the node numbers in an input by names."""
+    resolved = dict(data)
     for key in {"at", "node"} & set(data):
-        found[key] = nodes[data[key] % len(nodes)]
+        resolved[key] = nodes[data[key] % len(nodes)]
     if "between" in data:
         first, step = data["between"]
         second = 1 + (step - 1) % (len(nodes) - 1)
-        found["between"] = [nodes[first % len(nodes)], nodes[(first + second) % len(nodes)]]
-    return found
+        resolved["between"] = [nodes[first % len(nodes)], nodes[(first + second) % len(nodes)]]
+    return resolved

@@ -1,4 +1,4 @@
-"""Where Pacemaker 2.1.5, the real program that distributions carry, decides otherwise than 3.0, which hasim follows.
+"""Known differences between the schedulers of Pacemaker 2.1.5 (the oracle) and 3.0 (which hasim follows).
 
 Every difference is a rule with a name. It says for which inputs it may show, and what it may change; the rest of the
 answer is still compared. Differences of text alone (labels, bullets, the words for maintenance, the score of inactive
@@ -19,7 +19,7 @@ from tests.support.cib_strategies import NOW
 from tests.support.scheduler_oracle import SimulateOutput
 
 PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
-"""What another placement changes: everything but the present status."""
+"""The parts of the output that a different placement changes: all but the current status."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,14 +32,14 @@ class KnownDifference:
 
 
 def find_unexplained_differences(cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> dict[str, object]:
-    """What differs beyond the named differences, by part of the answer."""
-    found = dict(real.differences(ours))
-    if not found:
+    """Return the differences that no known rule explains, by part of the output."""
+    remaining = dict(real.differences(ours))
+    if not remaining:
         return {}
     for difference in DIFFERENCES:
         if difference.shows(cib, real, ours):
-            found = {part: lines for part, lines in found.items() if part not in difference.changes}
-    return found
+            remaining = {part: lines for part, lines in remaining.items() if part not in difference.changes}
+    return remaining
 
 
 def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> bool:
@@ -56,7 +56,7 @@ def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateO
 
 
 def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """A resource with several colocations: 2.1.5 applies them in one pass, now mandatory ones come first.
+    """Return a resource with several colocations: 2.1.5 applies them in one pass, now mandatory ones come first.
 
     Members of a group are colocated with each other; a clone's colocations are those of its instances.
     """
@@ -70,12 +70,12 @@ def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: Simulate
 
 
 def optional_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """A finite negative colocation: since 2.1.7 unhappy anti-colocated dependents no longer move the primary."""
+    """Return a finite negative colocation: since 2.1.7 unhappy anti-colocated dependents no longer move the primary."""
     return any(_score(constraint) < 0 for constraint in cib.constraints.all("rsc_colocation"))
 
 
 def optional_colocation_of_a_clone(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """A clone as dependent of a finite positive colocation: 2.1.5 does not pass it on to the instances."""
+    """Return a clone as dependent of a finite positive colocation: 2.1.5 does not pass it on to the instances."""
     clones = {clone.id for clone in cib.resources.all("clone")}
     constraints = cib.constraints.all("rsc_colocation")
     return any(constraint.get("rsc") in clones and 0 < _score(constraint) < 1_000_000 for constraint in constraints)
@@ -107,23 +107,28 @@ def ordered_clone_siblings(cib: Cib, _real: SimulateOutput, _ours: SimulateOutpu
 
 
 def cancel_in_the_history(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """A simulated cancel leaves an entry of that name in the history, which 2.1.5 takes for a sign of life."""
+    """Return a simulated cancel leaves an entry of that name in the history, which 2.1.5 takes for a sign of life."""
     return any(" cancel=" in line for line in real.actions)
 
 
 def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """A group's member is active, the one before it is not: 3.0 starts that one only after the active one's stop.
+    """Return a group member is active but its predecessor is not: 3.0 stops the member before starting the predecessor.
 
     2.1.5 has no such order. If the active member cannot be stopped, because its node is in maintenance for instance, it
     starts the one before all the same, elsewhere, and waits for ever to start the active one after it.
     """
-    groups = (each for resource in _unpacked(cib).resources for each in resource.walk() if isinstance(each, Group))
+    groups = (
+        descendant
+        for resource in _unpacked(cib).resources
+        for descendant in resource.walk()
+        if isinstance(descendant, Group)
+    )
     pairs = (pair for group in groups for pair in pairwise(group.children))
     return any(member.active_on and not before.active_on for before, member in pairs)
 
 
 def unmanaged_part_on_an_offline_node(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """An unmanaged part of a group or clone on an offline node: 2.1.5 does not count the whole as active there.
+    """Return an unmanaged part of a group or clone on an offline node: 2.1.5 does not count the whole as active there.
 
     So it leaves out a group or clone that is active nowhere else, which 3.0 shows.
     """

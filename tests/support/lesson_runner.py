@@ -1,4 +1,4 @@
-"""A lesson, run from top to bottom, and what its cells have printed."""
+"""Execute lesson notebooks and read their cell outputs."""
 
 import os
 from pathlib import Path
@@ -9,7 +9,7 @@ from nbclient import NotebookClient
 
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
 OTHERS = ("exam", "practice", "short-test")
-"""The notebooks that are no lessons, by what follows their number."""
+"""The notebooks that are not lessons, by the name after their number."""
 LESSONS = {path.stem for path in NOTEBOOKS.glob("source/*.md") if path.stem.partition("-")[2] not in OTHERS}
 
 
@@ -60,12 +60,12 @@ def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
 
 
 def get_cell_output(notebook: nbformat.NotebookNode, cell: str) -> str:
-    """What the cell of that id has printed."""
-    found = next(each for each in notebook.cells if each.id == cell)
-    return "".join(output.get("text", "") for output in found.outputs if output.output_type == "stream")
+    """Return the printed output of the cell with this id."""
+    match = next(candidate for candidate in notebook.cells if candidate.id == cell)
+    return "".join(output.get("text", "") for output in match.outputs if output.output_type == "stream")
 
 
 def get_check_output(notebook: nbformat.NotebookNode, cell: str) -> str:
-    """What the check in the cell of that id has answered."""
-    found = next(each for each in notebook.cells if each.id == cell)
-    return "".join(output.data["text/plain"] for output in found.outputs if "data" in output)
+    """Return the output of the check in the cell with this id."""
+    match = next(candidate for candidate in notebook.cells if candidate.id == cell)
+    return "".join(output.data["text/plain"] for output in match.outputs if "data" in output)

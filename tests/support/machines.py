@@ -19,7 +19,7 @@ def bare_world(dialect: str = "1.1") -> World:
 
 
 def stage(dialect: str = "1.1") -> MutableCluster:
-    """A workbench with that world."""
+    """Return a mutable copy of the bare world."""
     return MutableCluster(bare_world(dialect))
 
 
@@ -29,7 +29,7 @@ def run(bench: MutableCluster, line: str, node: str = "node1") -> CommandResult:
 
 
 def in_folder(files: dict[str, str]) -> MutableCluster:
-    """A workbench where node1's shell stands in an otherwise empty directory with these files."""
+    """Return a mutable world in which node1's working directory contains only these files."""
     bench = stage()
     machine = bench.machines["node1"]
     machine = replace(machine, files=machine.files.mkdir("/root/work"))
@@ -40,6 +40,6 @@ def in_folder(files: dict[str, str]) -> MutableCluster:
 
 
 def output(line: str, files: dict[str, str] | None = None) -> tuple[str, int]:
-    """Standard output and exit status of a line in such a directory."""
+    """Run a line in such a directory and return its standard output and exit status."""
     result = run(in_folder(files or {}), line)
     return result.stdout, result.exit

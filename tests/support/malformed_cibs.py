@@ -1,4 +1,4 @@
-"""Documents that nobody writes in good faith, and configurations that bite their own tail. Small, one idea each."""
+"""Small malicious, malformed and cyclic CIBs, each with one defect."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _STATES = "".join(
 
 
 def primitive(id: str, inside: str = "", attributes: str = "") -> str:
-    """A dummy resource."""
+    """Return a dummy resource."""
     return f'<primitive id="{id}" class="ocf" provider="pacemaker" type="Dummy" {attributes}>{inside}</primitive>'
 
 
@@ -29,7 +29,7 @@ def document(
     more: str = "",
     head: str = _HEAD,
 ) -> str:
-    """A CIB around parts that may be anything."""
+    """Wrap arbitrary parts in a CIB."""
     set_ = f'<cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/>{options}'
     return (
         f"<cib {head}><configuration><crm_config>{set_}</cluster_property_set></crm_config><nodes>{nodes}</nodes>"
@@ -39,22 +39,22 @@ def document(
 
 
 def deep(tag: str, depth: int) -> str:
-    """An element inside itself, again and again."""
+    """Return a deeply nested element."""
     return f'<{tag} id="d">' * depth + f"</{tag}>" * depth
 
 
 def colocation(number: int, dependent: str, primary: str, score: str = "INFINITY") -> str:
-    """A colocation constraint."""
+    """Return a colocation constraint."""
     return f'<rsc_colocation id="c{number}" rsc="{dependent}" with-rsc="{primary}" score="{score}"/>'
 
 
 def order(number: int, first: str, then: str, more: str = "") -> str:
-    """An ordering constraint."""
+    """Return an ordering constraint."""
     return f'<rsc_order id="o{number}" first="{first}" then="{then}" {more}/>'
 
 
 def clone(id: str, inside: str, **meta: str) -> str:
-    """A clone with meta-attributes; `_` in their names stands for `-`."""
+    """Return a clone with meta-attributes; `_` in their names stands for `-`."""
     pairs = "".join(
         f'<nvpair id="{id}-{name}" name="{name.replace("_", "-")}" value="{value}"/>' for name, value in meta.items()
     )
@@ -62,12 +62,12 @@ def clone(id: str, inside: str, **meta: str) -> str:
 
 
 def group(id: str, *members: str) -> str:
-    """A group."""
+    """Return a group."""
     return f'<group id="{id}">{"".join(members)}</group>'
 
 
 def with_history(operations: str, resource: str = "a") -> str:
-    """The states of the nodes, with a history of one resource on the first."""
+    """Return the states of the nodes, with a history of one resource on the first."""
     history = (
         f'<lrm id="1"><lrm_resources><lrm_resource id="{resource}" class="ocf" provider="pacemaker" type="Dummy">'
         f"{operations}</lrm_resource></lrm_resources></lrm>"
@@ -99,7 +99,7 @@ NOT_A_CIB = {
     "unknown-entity": "<cib>&nothing;</cib>",
     "unbound-prefix": "<x:cib/>",
 }
-"""Broken or hostile XML: a clear line, no traceback, no long wait."""
+"""Broken or malicious XML, which must produce a prompt one-line error without a traceback."""
 
 BARE = {
     "only-root": "<cib/>",
@@ -116,7 +116,7 @@ BARE = {
     "state-twice": document(primitive("a"), states=_STATES + _STATES),
     "states-without-names": document(primitive("a"), states="<node_state/>" * 3),
 }
-"""Hardly anything, or heads that say nothing."""
+"""Nearly empty documents and uninformative headers."""
 
 CYCLES = {
     "colocation-with-itself": document(primitive("a"), colocation(1, "a", "a")),
@@ -185,7 +185,7 @@ CYCLES = {
     "clone-in-clone": document(clone("x", clone("y", primitive("a")))),
     "child-of-two": document(group("g", primitive("a")) + group("h", primitive("a"))),
 }
-"""References that come back to where they began."""
+"""Cyclic references."""
 
 DANGLING = {
     "location": document(primitive("a"), '<rsc_location id="l" rsc="gone" node="nowhere" score="INFINITY"/>'),
@@ -210,7 +210,7 @@ DANGLING = {
         primitive("a"), more='<fencing-topology><fencing-level target="x" index="z" devices="q,"/></fencing-topology>'
     ),
 }
-"""References to what is not there."""
+"""Dangling references."""
 
 DUPLICATES = {
     "primitives": document(primitive("a") + primitive("a")),
@@ -218,7 +218,7 @@ DUPLICATES = {
     "constraints": document(primitive("a") + primitive("b"), colocation(1, "a", "b") + order(1, "a", "b") * 2),
     "like-an-instance": document(clone("c", primitive("a")) + primitive("a:0") + primitive("a:1")),
 }
-"""The same id twice."""
+"""Duplicate ids."""
 
 
 def _score(text: str) -> str:
@@ -321,7 +321,7 @@ NONSENSE = {
                             'call-id="2" op-status="0" interval="0"/>', "a:99999999999"),
     ),
 }  # fmt: skip
-"""Values that mean nothing."""
+"""Invalid values."""
 
 HUGE = {
     "deep-unknown": document(deep("x", 20_000)),
@@ -355,7 +355,7 @@ HUGE = {
         "".join(colocation(20 * a + b, f"r{a}", f"r{b}", "10") for a in range(12) for b in range(12) if a != b),
     ),
 }
-"""Too much of something."""
+"""Oversized documents."""
 
 FAMILIES = {
     "not-a-cib": NOT_A_CIB,
@@ -366,7 +366,7 @@ FAMILIES = {
     "nonsense": NONSENSE,
     "huge": HUGE,
 }
-"""All documents, by what is wrong with them."""
+"""All documents, by defect."""
 
 TEXTS = (
     "web\nreboot\n",
@@ -381,6 +381,6 @@ TEXTS = (
     "~root/*",
     "a{b,c}!!",
 )
-"""Names and values that a shell or a terminal would make something of."""
+"""Names and values with shell or terminal metacharacters."""
 
-DOCUMENTS = {f"{family}/{name}": text for family, found in FAMILIES.items() for name, text in found.items()}
+DOCUMENTS = {f"{family}/{name}": text for family, documents in FAMILIES.items() for name, text in documents.items()}

@@ -1,4 +1,4 @@
-"""Answers of real programs, remembered from one test run to the next.
+"""A persistent cache of the results of real programs, shared between test runs.
 
 Most of the time of the tests that compare hasim with real programs goes into these, which always say the same. So each
 question is asked once: it is what is typed, its environment, the contents of the files that the program may look at,
@@ -26,7 +26,7 @@ PACKAGES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/usr/lib/sysim
 
 
 class OracleCache:
-    """Questions, as digests, and their answers, in a file that several processes may use."""
+    """Results keyed by request digest, in a file that several processes may share."""
 
     def __init__(self, path: Path) -> None:
         self._table = sqlite3.connect(path, timeout=60, isolation_level=None)
@@ -36,22 +36,22 @@ class OracleCache:
         self.used: set[bytes] = set()
 
     def get(self, question: bytes) -> str | None:
-        """The answer to a question, None for one that was not asked yet."""
+        """Return the cached result, or None."""
         self.used.add(question)
         row = self._table.execute("SELECT answer FROM answers WHERE question = ?", (question,)).fetchone()
         return zlib.decompress(row[0]).decode() if row else None
 
     def put(self, question: bytes, answer: str) -> None:
-        """Remember an answer."""
+        """Store a result."""
         packed = zlib.compress(answer.encode(), 1)
         self._table.execute("INSERT OR REPLACE INTO answers VALUES (?, ?)", (question, packed))
 
     def forget(self) -> None:
-        """Forget all answers that were used since the last call of `begin`."""
-        self._table.executemany("DELETE FROM answers WHERE question = ?", [(each,) for each in self.used])
+        """Evict all results that were used since the last call of `begin`."""
+        self._table.executemany("DELETE FROM answers WHERE question = ?", [(key,) for key in self.used])
 
     def begin(self) -> None:
-        """Another test begins."""
+        """Start tracking the results that a new test uses."""
         self.used.clear()
 
 
@@ -59,21 +59,21 @@ HUNG = -9
 """The exit status of a program that had to be killed."""
 
 memory: OracleCache | None = None
-"""The memory of this test run; without one, every question is asked. `tests/conftest.py` opens it."""
+"""The cache of this test run, opened by `tests/conftest.py`; None disables caching."""
 
 
 @cache
 def _installed(program: str) -> list[tuple[int, int]]:
-    """What changes when the program, or any package, is another."""
-    found = (Path(each) for each in (shutil.which(program) or program, *PACKAGES))
-    return [(each.stat().st_size, each.stat().st_mtime_ns) for each in found if each.exists()]
+    """Return a fingerprint of the program and the installed packages."""
+    paths = (Path(name) for name in (shutil.which(program) or program, *PACKAGES))
+    return [(path.stat().st_size, path.stat().st_mtime_ns) for path in paths if path.exists()]
 
 
 def _contents(places: Iterable[Path]) -> dict[str, str | None]:
-    """The text of each file, None for one that is absent; a folder stands for all files in it."""
+    """Return the text of each file (None if absent), with folders expanded to their files."""
     files: list[Path] = []
     for place in places:
-        files += sorted(each for each in place.rglob("*") if not each.is_dir()) if place.is_dir() else [place]
+        files += sorted(path for path in place.rglob("*") if not path.is_dir()) if place.is_dir() else [place]
     return {str(file): _text(file) for file in files}
 
 
@@ -82,19 +82,19 @@ def _text(file: Path) -> str | None:
 
 
 def get_or_compute(program: str, question: object, places: Sequence[Path], ask: Callable[[], Any]) -> Any:
-    """The answer of `ask()`, a JSON value, which is called only if nobody asked this program the same before.
+    """Return the cached JSON result for this request, calling `ask()` on a miss.
 
-    `places` are the files, and folders with all that is in them, which the program may read and change.
+    `places` are the files and folders that the program may read and change.
     """
     if memory is None:
         return ask()
     folders = list(dict.fromkeys(str(place if place.is_dir() else place.parent) for place in places))
     names = sorted(((folder, f"@folder {number}@") for number, folder in enumerate(folders)), key=_longest_first)
     before = _contents(places)
-    asked = json.dumps([program, _installed(program), question, before])
+    request = json.dumps([program, _installed(program), question, before])
     for folder, name in names:
-        asked = asked.replace(folder, name)
-    key = sha256(asked.encode()).digest()
+        request = request.replace(folder, name)
+    key = sha256(request.encode()).digest()
     kept = memory.get(key)
     if kept is None:
         answer = ask()
@@ -134,7 +134,7 @@ def run(
     stdin: str = "",
     timeout: float = 60,
 ) -> subprocess.CompletedProcess[str]:
-    """Run a real program in `folder`, or take what it did the last time. One that hangs is killed: `HUNG`."""
+    """Run a real program in `folder`, or replay its cached effects. A hung program is killed with status `HUNG`."""
 
     def ask() -> tuple[int, str, str]:
         try:

@@ -1,4 +1,4 @@
-"""More commands for pcs, about what is used less. Each block begins where drawn sequences do."""
+"""Sequences of less common pcs commands. Each block starts from the fuzzer's initial configuration."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""The real pcs, loaded once and forked for each command: run by the Python that pcs itself runs under.
+"""A fork server for the real pcs, run under the Python that pcs uses.
 
-It reads a JSON list of words a line, and answers with one JSON object: exit, stdout, stderr. To load pcs takes half a
-second, to fork next to nothing.
+It reads one JSON list of arguments per line and replies with a JSON object: exit, stdout, stderr. Loading pcs takes
+half a second, whereas forking is nearly free.
 """
 
 import gc

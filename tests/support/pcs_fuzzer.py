@@ -1,4 +1,4 @@
-"""Drawn commands for pcs: often right, sometimes about what is not there."""
+"""Generate random pcs commands, mostly valid but sometimes naming missing objects."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ STARTED = BASE.replace(
     '<op name="monitor" interval="10s" timeout="20s" id="a-monitor-interval-10s"/></operations></primitive>'
     '<primitive id="b" class="ocf" type="Stateful" provider="pacemaker"><operations/></primitive></resources>',
 )
-"""Where drawn sequences begin."""
+"""The commands that set up the initial configuration."""
 _AGENTS = (
     "ocf:pacemaker:Dummy",
     "ocf:pacemaker:Stateful",
@@ -34,36 +34,42 @@ _EXPRESSIONS = (
 
 
 class PcsFuzzer:
-    """Draws one sequence, about what the configuration holds and some that it does not."""
+    """Generates one command sequence about existing and missing objects."""
 
     def __init__(self, seed: int, cib: str = "") -> None:
         self.random = random.Random(seed)
-        found = Cib.parse(cib or STARTED)
-        resources = [each for each in found.resources.walk() if each.tag in RESOURCE_TAGS]
-        known = () if not cib else tuple(each.id for each in resources) * 2
+        parsed = Cib.parse(cib or STARTED)
+        resources = [element for element in parsed.resources.walk() if element.tag in RESOURCE_TAGS]
+        known = () if not cib else tuple(element.id for element in resources) * 2
         self.ids = (*known, "a", "b", "c", "d", "g", "a-clone", "b-clone", "k")
-        self.primitives = (*(each.id for each in resources if cib and each.tag == "primitive"), "a", "b", "c", "d")
-        self.nodes = tuple(each.get("uname") or "" for each in found.nodes.all("node")) * 2
-        self.constraints = tuple(each.id for each in found.constraints.children if each.id) or ("l1",)
+        self.primitives = (
+            *(element.id for element in resources if cib and element.tag == "primitive"),
+            "a",
+            "b",
+            "c",
+            "d",
+        )
+        self.nodes = tuple(element.get("uname") or "" for element in parsed.nodes.all("node")) * 2
+        self.constraints = tuple(element.id for element in parsed.constraints.children if element.id) or ("l1",)
 
     def one(self, *choices: str) -> str:
-        """One of them."""
+        """Choose one of the values."""
         return self.random.choice(choices)
 
     def id(self) -> str:
-        """An id that may be there."""
+        """Choose an id, which may not exist."""
         return self.one(*self.ids)
 
     def primitive(self) -> str:
-        """An id that may be a primitive's."""
+        """Return an id that may be a primitive's."""
         return self.one(*self.primitives)
 
     def node(self) -> str:
-        """The name of a node, which may be unknown."""
+        """Return the name of a node, which may be unknown."""
         return self.one(*self.nodes, "node3")
 
     def create(self) -> str:
-        """A new resource."""
+        """Return a new resource."""
         place = self.one("", "", "--group g", "clone", "promotable", "--disabled", "clone k interleave=true")
         operations = self.one(
             "", "op monitor interval=12s", "op start timeout=90s stop timeout=80", "op monitor interval=5 role=Promoted"
@@ -73,7 +79,7 @@ class PcsFuzzer:
         return f"resource create {self.primitive()} {self.one(*_AGENTS)} {operations} {meta} {place} {options}"
 
     def change(self) -> str:
-        """A change of a resource."""
+        """Return a change of a resource."""
         meta = self.one("priority=1", "target-role=Stopped", "is-managed=false", "priority=")
         action, interval = self.one("monitor", "start", "promote"), self.one("7s", "60s")
         return self.one(
@@ -101,7 +107,7 @@ class PcsFuzzer:
         )
 
     def constraint(self) -> str:
-        """A constraint."""
+        """Return a constraint."""
         score = self.one("", "100", "INFINITY")
         known = self.one("l1", "l2", "r1", "cli-ban-a-on-node1", "location-a", "order-a-b-mandatory")
         rule = f"{self.one(*_EXPRESSIONS)} {self.one('and', 'or')} {self.one(*_EXPRESSIONS)}"
@@ -135,7 +141,7 @@ class PcsFuzzer:
         )
 
     def screen(self) -> str:
-        """A command that shows something."""
+        """Return a command that shows something."""
         return self.one(
             "resource",
             "resource config",
@@ -152,54 +158,54 @@ class PcsFuzzer:
         )
 
     def less(self) -> str:
-        """What is used less: ACLs, alerts, tags, bundles, rules of defaults, other forms of output."""
-        one, id, primitive, node = self.one, self.id, self.primitive, self.node
-        known = one(*self.constraints)
-        rule = one("resource ::Dummy", "date gt 2040-01-01", "date lt 2001-01-01 and resource ocf::")
-        op_rule = one("op monitor", "op start interval=5s or #uname eq x", "resource ::x and op monitor")
-        change = one("network control-port=", "container replicas=2", "port-map add port=8", "meta a=1")
-        return one(
-            f"acl role create r {one('', 'description=x')} read xpath //a {one('', f'write id {id()}')}",
-            f"acl user create u {one('r', 'q', '')}",
-            f"acl role assign r {one('to ', '')}u",
+        """Generate a less common command: ACLs, alerts, tags, bundles, rules of defaults or output formats."""
+        choose, id, primitive, node = self.one, self.id, self.primitive, self.node
+        known = choose(*self.constraints)
+        rule = choose("resource ::Dummy", "date gt 2040-01-01", "date lt 2001-01-01 and resource ocf::")
+        op_rule = choose("op monitor", "op start interval=5s or #uname eq x", "resource ::x and op monitor")
+        change = choose("network control-port=", "container replicas=2", "port-map add port=8", "meta a=1")
+        return choose(
+            f"acl role create r {choose('', 'description=x')} read xpath //a {choose('', f'write id {id()}')}",
+            f"acl user create u {choose('r', 'q', '')}",
+            f"acl role assign r {choose('to ', '')}u",
             "acl role delete r --autodelete",
-            f"alert create id=al path=/x {one('', 'options a=1 b=2')} {one('', 'meta timeout=3s')}",
-            f"alert recipient add al value={one('x', 'y')}",
+            f"alert create id=al path=/x {choose('', 'options a=1 b=2')} {choose('', 'meta timeout=3s')}",
+            f"alert recipient add al value={choose('x', 'y')}",
             "alert update al options a= c=1",
-            f"tag update t add {id()} {one('', f'remove {id()}')} {one('', f'--before {id()}')}",
+            f"tag update t add {id()} {choose('', f'remove {id()}')} {choose('', f'--before {id()}')}",
             f"tag update t remove {id()}",
-            f"resource config {one('', id())} --output-format={one('cmd', 'json')}",
-            f"stonith config --output-format={one('cmd', 'json', 'text')}",
-            f"resource relations {id()} {one('', '--full')}",
-            f"resource bundle create bu1 container docker image=x {one('', 'network control-port=1')}",
+            f"resource config {choose('', id())} --output-format={choose('cmd', 'json')}",
+            f"stonith config --output-format={choose('cmd', 'json', 'text')}",
+            f"resource relations {id()} {choose('', '--full')}",
+            f"resource bundle create bu1 container docker image=x {choose('', 'network control-port=1')}",
             f"resource bundle update bu1 {change}",
             "resource create in ocf:pacemaker:Dummy bundle bu1",
-            f"resource defaults set create {one('', 'id=ds')} meta x=1 rule {rule}",
+            f"resource defaults set create {choose('', 'id=ds')} meta x=1 rule {rule}",
             f"resource op defaults set create meta timeout=9 rule {op_rule}",
-            f"resource {one('op defaults', 'defaults')} {one('', '--all --full')}",
+            f"resource {choose('op defaults', 'defaults')} {choose('', '--all --full')}",
             "resource defaults set delete ds",
-            f"resource {one('manage', 'unmanage')} {id()} {one('', '--monitor')}",
-            f"resource {one('delete', 'unclone', 'enable', 'disable', 'status')} {id()}",
-            f"constraint {one('delete', 'location remove')} {known}",
-            f"constraint {one('order', 'colocation')} remove {id()} {id()}",
-            f"constraint location config {one('resources', f'nodes {node()}')} --full",
-            f"resource op add {primitive()} monitor interval={one('3', '9s')} {one('', 'role=Promoted')}",
+            f"resource {choose('manage', 'unmanage')} {id()} {choose('', '--monitor')}",
+            f"resource {choose('delete', 'unclone', 'enable', 'disable', 'status')} {id()}",
+            f"constraint {choose('delete', 'location remove')} {known}",
+            f"constraint {choose('order', 'colocation')} remove {id()} {id()}",
+            f"constraint location config {choose('resources', f'nodes {node()}')} --full",
+            f"resource op add {primitive()} monitor interval={choose('3', '9s')} {choose('', 'role=Promoted')}",
             f"node attribute {node()}",
             "property config --all",
-            f"property set {one('stonith-enabled=false', 'maintenance-mode=true', 'x=1 --force')}",
-            one("acl", "alert", "tag", "stonith", "resource utilization", "node utilization", "cluster status"),
-            one("status --full --corosync_conf corosync.conf", "status resources", "constraint config --all"),
+            f"property set {choose('stonith-enabled=false', 'maintenance-mode=true', 'x=1 --force')}",
+            choose("acl", "alert", "tag", "stonith", "resource utilization", "node utilization", "cluster status"),
+            choose("status --full --corosync_conf corosync.conf", "status resources", "constraint config --all"),
             f"constraint ticket set {id()} {id()} setoptions ticket=T",
             f"resource promotable {id()} --force",
         )
 
     def sequence(self, length: int = 4) -> list[str]:
-        """A few commands."""
+        """Return a few commands."""
         kinds = [self.create, self.change, self.change, self.shape, self.constraint, self.constraint, self.other]
         lines = [self.random.choice([*kinds, self.screen, self.less, self.less, self.less])() for _ in range(length)]
         return [" ".join(line.split()) for line in lines]
 
 
 def generate_sequence(seed: int, cib: str = "", length: int = 4) -> list[str]:
-    """The commands of a seed."""
+    """Generate the command sequence for a seed."""
     return PcsFuzzer(seed, cib).sequence(length)

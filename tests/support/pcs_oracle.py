@@ -1,4 +1,4 @@
-"""The real pcs and hasim's on the same file."""
+"""Differential testing of pcs: run the real and the simulated program on the same file."""
 
 from __future__ import annotations
 
@@ -49,12 +49,12 @@ quorum {
     wait_for_all: 1
 }
 """
-"""What `--corosync_conf corosync.conf` means, for commands that look at that file too."""
+"""The file that `--corosync_conf corosync.conf` refers to."""
 
 
 @dataclass(frozen=True, slots=True)
 class PcsOutput:
-    """What a command said, its exit status, and the configuration (and Corosync's) after it."""
+    """The output and exit status of a command, and the resulting CIB and Corosync configuration."""
 
     out: str
     err: str
@@ -64,7 +64,7 @@ class PcsOutput:
 
 
 def _levelled(text: str) -> str:
-    """Without help texts, which are hasim's own, and without the time at which the screen was made."""
+    """Strip help texts, which are hasim's own, and timestamps."""
     text = re.split(r"\n?^Usage: pcs", text, maxsplit=1, flags=re.M)[0]
     text = re.sub(r"<last_update time=.*/>", "<last_update/>", text)
     return re.sub(r"Last updated: .*", "Last updated: now", text).replace("/cib.xml", "cib.xml").strip("\n")
@@ -77,7 +77,7 @@ def _need_agents() -> None:
 
 
 class RealPcs:
-    """The real pcs, in a process that stays, and begins only if something is asked that was not asked before."""
+    """The real pcs in a persistent process, started only on a cache miss."""
 
     def __init__(self, folder: Path) -> None:
         self._program = require_program("pcs")
@@ -94,21 +94,21 @@ class RealPcs:
         )
 
     def begin(self, cib: str) -> None:
-        """Begin with that CIB and no other file."""
+        """Reset the working folder to contain only this CIB."""
         for left in self.path.parent.iterdir():
             shutil.rmtree(left) if left.is_dir() else left.unlink()
         self.path.write_text(cib, encoding="utf-8")
 
     def run(self, line: str) -> PcsOutput:
-        """Run a command on the file; one that begins with a dash has no -f and goes on with corosync.conf as it is."""
+        """Run a command on the file. With a leading dash it runs without -f and keeps the current corosync.conf."""
         conf, words = self.path.parent / "corosync.conf", shlex.split(line)
         if words[0] != "-":
             conf.write_text(COROSYNC, encoding="utf-8")
         words = words[1:] if words[0] == "-" else ["-f", str(self.path), *words]
-        said = get_or_compute("pcs", words, [self.path.parent], lambda: self._ask(words))
+        result = get_or_compute("pcs", words, [self.path.parent], lambda: self._ask(words))
         root = Cib.parse(self.path.read_text(encoding="utf-8"))
-        texts = (_levelled(said[each].replace(str(self.path), "cib.xml")) for each in ("stdout", "stderr"))
-        return PcsOutput(*texts, said["exit"], root.configuration, conf.read_text(encoding="utf-8"))
+        texts = (_levelled(result[stream].replace(str(self.path), "cib.xml")) for stream in ("stdout", "stderr"))
+        return PcsOutput(*texts, result["exit"], root.configuration, conf.read_text(encoding="utf-8"))
 
     def _ask(self, words: list[str]) -> Any:
         assert self._process.stdin is not None

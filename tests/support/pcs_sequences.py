@@ -1,4 +1,4 @@
-"""Commands for pcs: every verb, used well and badly. Each block begins on an empty cluster of two nodes."""
+"""Valid and invalid uses of every pcs command. Each block starts from an empty two-node cluster."""
 
 from __future__ import annotations
 

@@ -9,11 +9,11 @@ from hasim.session import Session
 
 
 def export_pe_inputs(session: Session) -> list[tuple[str, Callable[[], bytes]]]:
-    """What the DCs of a session decided on, as the files that a real one would have kept."""
-    found = [record for record in session.records() if record.kind == "transition"]
+    """Return the scheduler inputs of a session as the files that a real DC would have saved."""
+    transitions = [record for record in session.records() if record.kind == "transition"]
     return [
-        (f"{each.node}/pe-input-{number}.xml", partial(_dated, each.details["cib"].text(), session, each.time))
-        for number, each in enumerate(found)
+        (f"{record.node}/pe-input-{number}.xml", partial(_dated, record.details["cib"].text(), session, record.time))
+        for number, record in enumerate(transitions)
     ]
 
 

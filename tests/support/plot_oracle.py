@@ -71,7 +71,7 @@ class NotebookVerifier:
 
     def _collect(self, _: object) -> None:
         candidates = [*self._shell.user_ns.values(), *(board.session for board in kernel.BOARDS)]
-        for session in (each for each in candidates if isinstance(each, Session)):
+        for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
             session.timeline()  # Forks share the samples.
             cursor = session.fork()
             for position in range(len(session.history) + 1):

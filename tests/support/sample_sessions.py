@@ -1,4 +1,4 @@
-"""Sessions and configurations to draw, each made once."""
+"""Cached sample sessions and configurations for plotting tests."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ STORIES = ("settled", "failover", "outage", "split", "sixteen", "halfway", "expi
 
 @cache
 def story(name: str) -> Session:
-    """A session with a past worth drawing."""
+    """Return a session with an eventful history."""
     session = Session("tutorial", nodes=[f"node{n}" for n in range(1, 17)] if name == "sixteen" else None)
     if name in ("failover", "outage"):
         for _ in range(3):
@@ -49,7 +49,7 @@ def story(name: str) -> Session:
 
 @cache
 def large() -> Cib:
-    """32 nodes and 250 resources."""
+    """Return a cluster of 32 nodes and 250 resources."""
     return cluster(32, 250)
 
 
@@ -59,18 +59,18 @@ RECORDED = tuple(path.stem for path in support.list_recordings("pacemaker-cts/xm
 
 @cache
 def recorded(name: str) -> Cib:
-    """One of them."""
+    """Return one of the recorded configurations."""
     return Cib.parse(support.require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 
 
 def is_supported(cib: Cib) -> bool:
-    """Whether hasim decides on it at all."""
+    """Return whether the scheduler supports this configuration."""
     from hasim.views.scheduler_input import find_scheduler_input
 
     try:
-        found = find_scheduler_input(cib)
-        assert found is not None
-        assert found.decision is not None
+        scheduler_input = find_scheduler_input(cib)
+        assert scheduler_input is not None
+        assert scheduler_input.decision is not None
     except Unsupported:
         return False
     return True

@@ -12,7 +12,7 @@ def run(session: Session, node: str, line: str, status: int = 0) -> str:
 
 
 def cluster(nodes: int = 3, devices: str = "", settings: str = "", properties: str = "") -> Session:
-    """A running cluster with sbd on every node."""
+    """Return a running cluster with sbd on every node."""
     session = Session("two-servers", nodes=[f"node{number}" for number in range(1, nodes + 1)])
     run(session, "node1", "pcs cluster stop --all")
     for path in devices.split(";") if devices else ():

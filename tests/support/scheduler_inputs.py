@@ -1,4 +1,4 @@
-"""Small clusters to decide on, written in a few words."""
+"""Builders for small scheduler inputs."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
 NOW = 1_700_000_000
-"""Epoch seconds at which these clusters are looked at."""
+"""The scheduling time, in epoch seconds."""
 
 
 def nvset(tag: str, id: str, pairs: Mapping[str, object], inner: str = "") -> str:
-    """A set of names and values as XML."""
+    """Return a set of names and values as XML."""
     text = "".join(f'<nvpair id="{id}-{name}" name="{name}" value="{value}"/>' for name, value in pairs.items())
     return f'<{tag} id="{id}">{inner}{text}</{tag}>' if pairs or inner else ""
 
 
 def primitive(id: str, inner: str = "", agent: str = "ocf:pacemaker:Dummy", **meta: object) -> str:
-    """A primitive; meta-attributes are named with underscores."""
+    """Return a primitive; meta-attributes are named with underscores."""
     names = agent.split(":")
     provider = f'provider="{names[1]}" ' if len(names) == 3 else ""
     values = {name.replace("_", "-"): value for name, value in meta.items()}
@@ -29,13 +29,13 @@ def primitive(id: str, inner: str = "", agent: str = "ocf:pacemaker:Dummy", **me
 
 
 def collective(tag: str, id: str, *parts: str, **meta: object) -> str:
-    """A group or clone of `parts`."""
+    """Return a group or clone of `parts`."""
     values = {name.replace("_", "-"): value for name, value in meta.items()}
     return f'<{tag} id="{id}">{nvset("meta_attributes", f"{id}-meta", values)}{"".join(parts)}</{tag}>'
 
 
 def operation(resource: str, task: str = "start", rc: int = 0, call: int = 1, **attributes: object) -> str:
-    """A history entry; by default one that ended as it should (but rc tells)."""
+    """Return a history entry, by default with the expected result."""
     expected = attributes.pop("expected", 7 if task == "monitor" and not attributes.get("interval") else 0)
     given = {
         "id": f"{resource}_{task}_{attributes.get('interval', 0)}",
@@ -54,7 +54,7 @@ def operation(resource: str, task: str = "start", rc: int = 0, call: int = 1, **
 
 
 def history(resource: str, *operations: str, agent: str = "ocf:pacemaker:Dummy") -> str:
-    """What a node recorded of a resource."""
+    """Return a resource's operation history on one node."""
     names = agent.split(":")
     provider = f'provider="{names[1]}" ' if len(names) == 3 else ""
     head = f'<lrm_resource id="{resource}" class="{names[0]}" {provider}type="{names[-1]}">'
@@ -72,7 +72,7 @@ def cib(
     offline: Sequence[str] = (),
     extra: str = "",
 ) -> Cib:
-    """A cluster without fencing, all of whose nodes (but those `offline`) are members.
+    """Return a cluster without fencing, all of whose nodes (but those `offline`) are members.
 
     `running`: resource -> node where it was started. `histories`: node -> further ``lrm_resource`` elements.
     `attributes`: node -> its transient attributes. `extra`: further sections of the configuration.
@@ -99,7 +99,7 @@ def _state(
     histories: str,
     attributes: Mapping[str, Mapping],  # type: ignore[type-arg]
 ) -> str:
-    started = "".join(history(each, operation(each)) for each, node in running.items() if node == name)
+    started = "".join(history(resource, operation(resource)) for resource, node in running.items() if node == name)
     transient = nvset("instance_attributes", f"status-{number}", attributes.get(name, {}))
     words = ("true", "online", "member") if online else ("false", "offline", "down")
     return (
@@ -110,7 +110,7 @@ def _state(
 
 
 def placed(document: Cib, now: int = NOW) -> WorkingSet:
-    """The working set after everything was placed, with the causes of all scores."""
+    """Return the working set after everything was placed, with the causes of all scores."""
     cluster = unpack_cluster(document, now, explain=True)
     prepare(cluster)
     assign_all(cluster)
@@ -118,10 +118,14 @@ def placed(document: Cib, now: int = NOW) -> WorkingSet:
 
 
 def nodes_of(cluster: WorkingSet) -> dict[str, str]:
-    """Primitive -> the node it was given ("" for none)."""
+    """Map each primitive to its assigned node ("" for none)."""
     return {leaf.id: leaf.assigned.name if leaf.assigned else "" for leaf in cluster.leaves()}
 
 
 def last_scores(cluster: WorkingSet, resource: str, function: str = "pcmk__primitive_assign") -> dict[str, int]:
-    """The scores of a resource by node, as last printed by `function`."""
-    return {each.node: each.score for each in cluster.records if (each.resource, each.function) == (resource, function)}
+    """Return the scores of a resource by node, as last printed by `function`."""
+    return {
+        record.node: record.score
+        for record in cluster.records
+        if (record.resource, record.function) == (resource, function)
+    }

@@ -1,4 +1,4 @@
-"""Run `crm_simulate`, the real one and hasim's, and bring what they print into one form.
+"""Run the real and the simulated `crm_simulate` and normalize their output.
 
 The real program prints 2.1.5's text and hasim 3.0's, so the labels of score lines are unified and columns, bullets
 and the lines about the date are left out. What stays are four lists: summary, actions, revised status and scores.
@@ -32,7 +32,7 @@ _INACTIVE = re.compile(r"promotion score (on none|\(inactive\)):").search
 
 @dataclass(frozen=True, slots=True)
 class SimulateOutput:
-    """What a run of ``crm_simulate`` said, line by line, each line a run of words."""
+    """The normalized output of ``crm_simulate``, as lines of words."""
 
     current: tuple[str, ...] = ()
     summary: tuple[str, ...] = ()
@@ -42,22 +42,22 @@ class SimulateOutput:
     exit: int = 0
 
     def differences(self, other: SimulateOutput) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
-        """The parts that differ, by name: what only this one has, and what only the other has (or both in order)."""
-        found = {}
+        """Map each differing part to the lines unique to each side (or all lines, if only order differs)."""
+        differing = {}
         for part in (field.name for field in fields(self)):
             mine, yours = getattr(self, part), getattr(other, part)
             if part == "exit" and mine != yours:
-                found[part] = ((str(mine),), (str(yours),))
+                differing[part] = ((str(mine),), (str(yours),))
             elif mine != yours:
                 left = tuple(line for line in mine if line not in yours)
                 right = tuple(line for line in yours if line not in mine)
-                found[part] = (left, right) if left or right else (mine, yours)
-        return found
+                differing[part] = (left, right) if left or right else (mine, yours)
+        return differing
 
 
 @dataclass(frozen=True, slots=True)
 class ProcessResult:
-    """One finished program."""
+    """The result of a finished program."""
 
     exit: int
     stdout: str
@@ -65,9 +65,9 @@ class ProcessResult:
 
 
 def run_real(program: str, arguments: Sequence[str], **environment: str) -> ProcessResult:
-    """Run the real `program`, whose files are given by absolute paths; one that hangs for a minute is a failure."""
+    """Run the real `program` with absolute file paths; fail if it takes more than a minute."""
     kept = {name: value for name, value in os.environ.items() if name in ("PATH", "HOME")}
-    files = [Path(each) for each in (*arguments, *environment.values()) if each.startswith("/")]
+    files = [Path(argument) for argument in (*arguments, *environment.values()) if argument.startswith("/")]
     done = run([program, *arguments], files, {**kept, "LC_ALL": "C", "TZ": "UTC", **environment})
     assert done.returncode != HUNG, done.stderr
     return ProcessResult(done.returncode, done.stdout, done.stderr)
@@ -83,9 +83,9 @@ def run_simulated(arguments: Sequence[str]) -> ProcessResult:
 
 @cache
 def get_real_version(program: str) -> str:
-    """The generation of the real program, as 2.1.5."""
-    found = re.search(r"Pacemaker ([0-9.]+)", run_real(program, ["--version"]).stdout)
-    return found.group(1) if found else ""
+    """Return the version of the real program, such as 2.1.5."""
+    match = re.search(r"Pacemaker ([0-9.]+)", run_real(program, ["--version"]).stdout)
+    return match.group(1) if match else ""
 
 
 def parse(report: str, scores: str) -> SimulateOutput:
@@ -103,7 +103,7 @@ def parse(report: str, scores: str) -> SimulateOutput:
 
 
 def _line(line: str) -> str:
-    """One line as words. 2.1.5 calls a resource in maintenance unmanaged; nodes in maintenance read alike."""
+    """Return one line as words. 2.1.5 calls a resource in maintenance unmanaged; nodes in maintenance read alike."""
     words = " ".join(line.replace("* ", " ", 1).split())
     if words.startswith("Node "):
         return words
@@ -117,7 +117,7 @@ def _score(line: str) -> str:
 
 
 def query_real(program: str, cib: Path) -> SimulateOutput | None:
-    """What the real program says to a CIB file; None where one of its own assertions ends it."""
+    """Run the real program on a CIB file; return None if one of its assertions fails."""
     report = run_real(program, ["-x", str(cib), "-S"])
     scores = run_real(program, ["-x", str(cib), "-sQ"])
     if "Triggered fatal assertion" in report.stderr:
@@ -128,7 +128,7 @@ def query_real(program: str, cib: Path) -> SimulateOutput | None:
 
 
 def query_simulated(cib: Path) -> SimulateOutput:
-    """What hasim says to the same."""
+    """Run hasim's program on a CIB file."""
     report, scores = (
         run_simulated(["crm_simulate", "-x", str(cib), "-S"]),
         run_simulated(["crm_simulate", "-x", str(cib), "-sQ"]),

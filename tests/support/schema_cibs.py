@@ -1,8 +1,7 @@
-"""Configurations drawn from the RELAX NG schemas that Pacemaker installs: any element and attribute they allow.
+"""Generate random configurations from the RELAX NG schemas that Pacemaker installs.
 
-`generate_cib` walks a schema with a seeded generator: what is optional is left out or not, of a choice one branch is taken,
-what repeats comes a few times. Ids are unique, references name something that is there and fits, and free text is
-taken from a pool of values that are easy and not so easy to quote.
+`generate_cib` walks a schema with a seeded generator, choosing optional parts, branches and repetitions at random.
+Ids are unique, references are valid, and free text comes from a pool that includes values that need quoting.
 """
 
 from __future__ import annotations
@@ -33,16 +32,16 @@ def _tag(node: ET.Element) -> str:
 
 
 class _Scope:
-    """The definitions of a grammar; what an including grammar defines anew comes first."""
+    """The definitions of a grammar; overrides in an including grammar take precedence."""
 
     def __init__(
-        self, grammar: ET.Element, over: dict[str, list[ET.Element]] | None = None, parent: _Scope | None = None
+        self, grammar: ET.Element, overrides: dict[str, list[ET.Element]] | None = None, parent: _Scope | None = None
     ) -> None:
         self.parent = parent
         self.definitions: dict[str, list[ET.Element]] = {}
         self.start: list[ET.Element] = []
         self._read(grammar)
-        for name, body in (over or {}).items():
+        for name, body in (overrides or {}).items():
             if name == "":
                 self.start = body
             else:
@@ -55,8 +54,10 @@ class _Scope:
             elif _tag(child) == "define":
                 self.definitions[child.get("name", "")] = list(child)
             elif _tag(child) == "include":
-                over = {("" if _tag(each) == "start" else each.get("name", "")): list(each) for each in child}
-                inner = _Scope(_grammar(child.get("href", "")), over)
+                overrides = {
+                    ("" if _tag(element) == "start" else element.get("name", "")): list(element) for element in child
+                }
+                inner = _Scope(_grammar(child.get("href", "")), overrides)
                 self.definitions = inner.definitions | self.definitions
                 self.start = self.start or inner.start
 
@@ -96,11 +97,11 @@ class _CibGenerator:
     def _choice(self, node: ET.Element, scope: _Scope, into: Draft, depth: int) -> None:
         options = list(node)
         if depth > 6:  # let rules within rules come to an end
-            options = [each for each in options if each.get("name") != "element-rule"] or options
-        plain = [each for each in options if not _is_reference(each)]
+            options = [element for element in options if element.get("name") != "element-rule"] or options
+        plain = [element for element in options if not _is_reference(element)]
         if plain and (self.plain or self.random.random() < 0.9):  # id-ref is rarer than its chance among the branches
             options = plain
-        self.write([self.random.choice([each for each in options if _tag(each)])], scope, into, depth)
+        self.write([self.random.choice([element for element in options if _tag(element)])], scope, into, depth)
 
     def _ref(self, node: ET.Element, scope: _Scope, into: Draft, depth: int) -> None:
         self.write(scope.definitions[node.get("name", "")], scope, into, depth)
@@ -134,7 +135,9 @@ class _CibGenerator:
             if kind == "data":
                 return self.data(node, tag, name)
             if kind == "choice":
-                return self.value([self.random.choice([each for each in node if _tag(each)])], scope, tag, name)
+                return self.value(
+                    [self.random.choice([element for element in node if _tag(element)])], scope, tag, name
+                )
             if kind == "ref":
                 return self.value(scope.definitions[node.get("name", "")], scope, tag, name)
             if kind in ("group", "optional"):
@@ -173,7 +176,7 @@ class _CibGenerator:
 def _is_reference(node: ET.Element) -> bool:
     if _tag(node) == "attribute":
         return node.get("name") == "id-ref"
-    return _tag(node) == "group" and any(_is_reference(each) for each in node)
+    return _tag(node) == "group" and any(_is_reference(element) for element in node)
 
 
 def _walk(element: Draft) -> Iterator[tuple[Draft, str]]:
@@ -184,10 +187,10 @@ def _walk(element: Draft) -> Iterator[tuple[Draft, str]]:
 
 
 def _refer(root: Draft, chance: random.Random) -> None:
-    """Let references name something that fits; where there is nothing, do without them."""
+    """Point each reference at a suitable target, or remove it if there is none."""
 
     def ids(*tags: str) -> list[str]:
-        return [each.get("id", "") for each in root.iter() if each.tag in tags and each.get("id")]
+        return [element.get("id", "") for element in root.iter() if element.tag in tags and element.get("id")]
 
     resources = root.find("./configuration/resources")
     if resources is not None and not ids(*_RESOURCES):
@@ -197,15 +200,15 @@ def _refer(root: Draft, chance: random.Random) -> None:
     parents = {child: parent for parent in root.iter() for child in parent}
     for element, name in list(_walk(root)):
         if name == "template":
-            found = ids("template")
+            targets = ids("template")
         elif name == "id-ref":
-            found = ids(element.tag)
+            targets = ids(element.tag)
         elif element.tag in ("role", "role_ref"):
-            found = ids("acl_role")
+            targets = ids("acl_role")
         else:
-            found = ids(*_RESOURCES)
-        if found:
-            element.set(name, chance.choice(found))
+            targets = ids(*_RESOURCES)
+        if targets:
+            element.set(name, chance.choice(targets))
         elif name == "template":
             del element.attrib[name]
             element.attrib |= {"class": "ocf", "provider": "heartbeat", "type": "Dummy"}
@@ -214,15 +217,15 @@ def _refer(root: Draft, chance: random.Random) -> None:
 
 
 def list_schemas() -> list[str]:
-    """The released schemas that are installed, without the suffix."""
+    """Return the released schemas that are installed, without the suffix."""
     names = (path.stem for path in SCHEMAS.glob("pacemaker-[1-9]*.rng"))
     return sorted(names, key=lambda name: [int(part) for part in name.split("-")[1].split(".")])
 
 
 def generate_cib(schema: str, seed: int, fill: float = 0.3, *, plain: bool = False) -> str:
-    """A CIB that `schema` allows, without status. `fill` is how likely it is that something optional is there.
+    """Generate a valid CIB without status. `fill` is the probability of including an optional part.
 
-    With `plain` there is no text that needs quotes and no set that is only a reference to another.
+    With `plain`, no text needs quoting and no set is only a reference to another.
     """
     author = _CibGenerator(seed, fill, plain=plain)
     grammar = _Scope(_grammar(f"{schema}.rng"))

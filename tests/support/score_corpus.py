@@ -1,4 +1,4 @@
-"""Small clusters, written by hand, whose receipts together have a line of every kind that can be taken out."""
+"""Small hand-written clusters whose score breakdowns cover every kind of removable term."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ THREE = ("n1", "n2", "n3")
 
 
 def _node_score(document: Cib, node: str, score: str) -> Cib:
-    found = next(each for each in document.nodes.children if each.get("uname") == node)
-    return document.edit(found, found.with_attributes({"score": score}))
+    entry = next(candidate for candidate in document.nodes.children if candidate.get("uname") == node)
+    return document.edit(entry, entry.with_attributes({"score": score}))
 
 
 def _failed(resource: str, task: str, rc: int) -> str:
-    """It failed, and was stopped."""
+    """Return the history of a resource that failed and was stopped."""
     failure = operation(resource, task, rc, call=2, id=f"{resource}_last_failure_0")
     return history(resource, operation(resource, "monitor", 7), failure, operation(resource, "stop", 0, call=3))
 
@@ -40,7 +40,7 @@ def _colocation(id: str, resource: str, other: str, score: str) -> str:
 
 
 def corpus() -> dict[str, Cib]:
-    """The clusters by name."""
+    """Return the clusters by name."""
     two = primitive("a", resource_stickiness=30) + primitive("b")
     monitor = '<operations><op id="a-m" name="monitor" interval="10s" on-fail="{}"/></operations>'
     counts = {"fail-count-a#monitor_10000": "3", "last-failure-a#monitor_10000": str(NOW - 100)}

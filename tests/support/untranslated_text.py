@@ -1,4 +1,4 @@
-"""Whether a text for a Japanese reader still holds an English sentence."""
+"""Detect untranslated English in Japanese text."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _WORDS = re.compile(r"[A-Za-z][a-z']+(?:[ ,]+[A-Za-z][a-z']+){2,}")
 
 
 def find_english(text: str, *names: str) -> list[str]:
-    """The runs of English words in a text, apart from the given names, which stand for one word."""
+    """Return the runs of English words in a text, apart from the given names, which stand for one word."""
     for name in sorted(names, key=len, reverse=True):
         text = text.replace(name, "_")
     return _WORDS.findall(text)

@@ -1,4 +1,4 @@
-"""The table of commands is what the definitions say."""
+"""The command table matches the command definitions."""
 
 from __future__ import annotations
 
@@ -7,21 +7,21 @@ import subprocess
 
 import pytest
 
-from docs.generators.command_table import PAGE, page
+from docs.generators.command_table import PAGE, render_page
 from hasim.tools.tool_registry import list_tools
 from hasim.tools.tool_spec import ParserStyle
 from tests.support import require_program
 
 
 def test_the_page_is_up_to_date() -> None:
-    """Where it is not: ``python -m docs.generators.command_table``."""
-    assert PAGE.read_text(encoding="utf-8") == page()
+    """Regenerate with ``python -m docs.generators.command_table``."""
+    assert PAGE.read_text(encoding="utf-8") == render_page()
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", [each.name for each in list_tools() if each.parser_style is not ParserStyle.SCRIPT])
 def test_every_option_of_the_real_tool_is_known(name: str) -> None:
-    """Supported or refused, but none is called unknown that the real tool's help lists."""
+    """Every option in the real tool's help is either supported or explicitly unsupported."""
     word = "--help" if name in ("cibadmin", "crm_shadow") else "--help-all"
     done = subprocess.run([require_program(name), word], capture_output=True, text=True, check=False)
     lines = re.findall(r"(?m)^\s+(?:-., )?--([\w-]+)(?=[=\[\s])", done.stdout + done.stderr)

@@ -1,4 +1,4 @@
-"""What the word at the cursor could be: a pure function of the line and the node where it is typed."""
+"""Tab completion, which is a pure function of the line and the node."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def scene() -> CompletionSource:
 
 
 def texts(line: str, scene: CompletionSource) -> list[str]:
-    """What is offered where the line has a broken bar."""
+    """Return the completions at the position of the broken bar."""
     cursor = line.index("¦")
     return [each.text for each in complete(line.replace("¦", ""), cursor, scene)[1]]
 

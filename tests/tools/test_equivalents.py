@@ -1,4 +1,4 @@
-"""What is said of a change makes that change: in hasim's tools, and in the real ones."""
+"""Equivalent commands produce the intended change, in both the simulated and the real tools."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ def _needs_a_live_cluster(line: str) -> bool:
 
 
 def _on_a_file(line: str) -> str:
-    """The line as it is typed where there is only a file: crm_attribute wants to know a node even for defaults."""
+    """Adapt a line for a CIB file, where crm_attribute requires a node even for defaults."""
     return line.replace("crm_attribute --type", "crm_attribute --node node1 --type")
 
 
 def played(before: Cib, lines: list[str]) -> Cib:
-    """The document after hasim's own programs ran on it."""
+    """Return the document after running the simulated programs on it."""
     cluster = CibFile(before.text())
     for line in lines:
         done = run(_on_a_file(line), cluster)
@@ -44,7 +44,7 @@ def played(before: Cib, lines: list[str]) -> Cib:
 
 
 def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
-    """The document after the real programs ran on it."""
+    """Return the document after the real programs ran on it."""
     path = folder / "cib.xml"
     path.write_text(before.text(), encoding="utf-8")
     for line in lines:
@@ -117,7 +117,7 @@ def test_every_deed_is_found_by_what_it_is_told_as() -> None:
 
 @pytest.mark.parametrize("program", ["crm", "pcs"])
 def test_every_deed_is_a_command_that_there_is(program: str) -> None:
-    """The words of the table lead to a command of hasim's crm or pcs."""
+    """Every entry of the table resolves to a command of hasim's crm or pcs."""
     from hasim.tools.crm.command_tree import CommandLevel
     from hasim.tools.crm.root_level import ROOT
     from hasim.tools.pcs.command_registry import find_command

@@ -1,4 +1,4 @@
-"""Nothing a learner types reaches the host: no process, no socket, no real file, from the session downwards."""
+"""No learner input reaches the host: the session and lower layers use no process, socket or real file."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 ABOVE = {"host.py", "__main__.py", "grader.py", "submissions.py"}
-"""Modules that may touch the host, and the rooms above the session."""
+"""The modules that may access the host, and the layers above the session."""
 ROOMS_ABOVE = {"cli", "lab", "plotting", "views"}
 FORBIDDEN_MODULES = frozenset(
     {
@@ -24,12 +24,12 @@ HARMLESS = (
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
     "concurrent.futures.wait",
 )
-"""Parts of forbidden modules that only work on texts, draw from a given seed, or concern an executor that is given."""
+"""Members of forbidden modules that only process strings, use a given seed, or use a given executor."""
 FORBIDDEN_CALLS = frozenset({"open", "exec", "eval", "compile", "__import__", "input", "breakpoint"})
 
 
 def below_the_session() -> list[Path]:
-    """Every module at or below the session."""
+    """Return every module at or below the session."""
     modules = sorted(PACKAGE.rglob("*.py"))
     inside = [(path, path.relative_to(PACKAGE)) for path in modules]
     inside.remove((PACKAGE / "i18n" / "catalog.py", Path("i18n/catalog.py")))  # It accesses only hasim's own catalogs.
@@ -37,7 +37,7 @@ def below_the_session() -> list[Path]:
 
 
 def reaches(path: Path) -> list[str]:
-    """What in a module could reach the host: imports and calls by name."""
+    """Return the imports and calls through which a module could reach the host."""
     found = []
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
@@ -88,7 +88,8 @@ def watch(event, arguments):
         seen.append((event, str(arguments)[:200]))
 
 sys.addaudithook(watch)
-stage = MutableCluster(build_initial_world({"scenario": "tutorial", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}))
+header = {"scenario": "tutorial", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}
+stage = MutableCluster(build_initial_world(header))
 LINES = [
     "echo escaped > /tmp/hasim-escaped; cat /tmp/hasim-escaped",
     "python3 -c 'open(\"/tmp/hasim-escaped\", \"w\")'; perl -e 1; curl http://127.0.0.1/; wget -q http://192.168.0.1/",
@@ -112,7 +113,7 @@ print(seen)
 
 
 def test_a_session_touches_nothing_of_the_host() -> None:
-    """Python's own audit events, while programs of every kind are run: no file but modules, no process, no socket."""
+    """Audit events show no file access (except imports), process or socket while all kinds of programs run."""
     done = subprocess.run([sys.executable, "-X", "utf8", "-c", SCRIPT], capture_output=True, text=True, timeout=300)
     assert (0, "[]\n") == (done.returncode, done.stdout), done.stderr[-2000:]
     assert not Path("/tmp/hasim-escaped").exists()

@@ -1,4 +1,4 @@
-"""No option is taken and ignored: each changes something, or stands among those without effect, or is refused."""
+"""No option is silently ignored: each has an effect, is documented as having none, or is rejected."""
 
 from __future__ import annotations
 
@@ -8,7 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators.option_specs import PAGE, PCS_IDLE, OptionSummary, page, specs, unread_by_pcs
+from docs.generators.option_specs import (
+    PAGE,
+    PCS_IDLE,
+    OptionSummary,
+    find_unread_pcs_options,
+    list_option_summaries,
+    render_page,
+)
 from hasim.pacemaker import MutableCluster, World, settle
 from hasim.tools.shell_runner import run_line
 from tests.support.clusters import tutorial
@@ -26,12 +33,12 @@ FILES = {
     ".hidden": "hidden\n",
 }
 PREPARE = "cd /root/work; ln -s a.txt link; chmod 600 a.txt; sleep 100; touch b.txt"
-"""What is typed first, so that there is something to tell apart."""
+"""Set-up commands that make the effects of options observable."""
 
 
 @cache
 def world() -> World:
-    """The tutorial's cluster, with some files to work on."""
+    """Return the tutorial's cluster, with some files to work on."""
     stage = MutableCluster(tutorial(timezone="Asia/Tokyo"))
     run_line(stage, "node1", "mkdir -p /root/work/sub")
     machine = stage.machines["node1"]
@@ -48,7 +55,7 @@ def world() -> World:
 
 @cache
 def outcome(line: str) -> object:
-    """All that a line does: words, exit status, and the machines a while afterwards but for what their shells remember.
+    """Return a line's output and exit status, and the later state of the machines except for their shells.
 
     A line that begins with ``bare:`` is typed on a server without any cluster software.
     """
@@ -63,12 +70,12 @@ def outcome(line: str) -> object:
 
 
 A_WHILE = 20_000
-"""Milliseconds in which a machine that boots has come up."""
+"""Milliseconds that suffice for a machine to boot."""
 
 
 @cache
 def lines_of(program: str) -> list[str]:
-    """The lines that may show what the program's options do; without any the mere name."""
+    """Return the lines that exercise a program's options, or only its name if there are none."""
     text = Path(__file__).with_name("option_lines.txt").read_text(encoding="utf-8")
     rows = (line.partition(": ") for line in text.splitlines() if not line.startswith("#"))
     return [line for name, _, line in rows if name == program] or [f"{program} %"]
@@ -126,11 +133,11 @@ VALUES = {
     ("stonith_admin", "y"): "5", ("stonith_admin", "tolerance"): "1000", ("grep", "include"): "'*.txt'",
     ("grep", "exclude"): "'*.txt'",
 }  # fmt: skip
-"""What a value is where 1 would not do."""
+"""Sample values for the options that do not accept 1."""
 
 
 def spelled(option: str, value: str = "1") -> str:
-    """An option as it is typed."""
+    """Return an option as it is typed."""
     name = option.rstrip("=")
     value = "xml" if name == "output-as" else value
     if len(name) == 1:
@@ -139,7 +146,7 @@ def spelled(option: str, value: str = "1") -> str:
 
 
 def has_effect(spec: OptionSummary, option: str) -> bool:
-    """Whether one of the program's lines comes to something else with the option."""
+    """Return whether the option changes the outcome of any of the program's lines."""
     typed = spelled(option, VALUES.get((spec.program, option.rstrip("=")), "1"))
     lines = [(line.replace("%", "", 1), line.replace("%", typed, 1)) for line in lines_of(spec.program)]
     return any(outcome(without) != outcome(with_it) for without, with_it in lines)
@@ -152,7 +159,7 @@ PREPARED = frozenset(
     }
 )
 """Programs that need a disk, a server or a virtual machine: `tests/data/guides` and their own tests play them."""
-CASES = [(spec, option) for spec in specs() if spec.program not in PREPARED for option in spec.options]
+CASES = [(spec, option) for spec in list_option_summaries() if spec.program not in PREPARED for option in spec.options]
 
 
 @pytest.mark.parametrize(("spec", "option"), CASES, ids=[f"{spec.program} {option}" for spec, option in CASES])
@@ -161,12 +168,12 @@ def test_an_option_has_an_effect(spec: OptionSummary, option: str) -> None:
 
 
 def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
-    assert unread_by_pcs() <= set(PCS_IDLE)
+    assert find_unread_pcs_options() <= set(PCS_IDLE)
 
 
 def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
-    """Where it is not: ``python -m docs.generators.option_specs``."""
-    assert page() == PAGE.read_text(encoding="utf-8")
+    """Regenerate with ``python -m docs.generators.option_specs``."""
+    assert render_page() == PAGE.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(
@@ -185,14 +192,14 @@ def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
     ],
 )
 def test_what_is_not_modelled_is_refused(line: str) -> None:
-    """By name, with status 3, and nothing is done."""
+    """The error names the feature, the exit status is 3, and nothing changes."""
     said = run_line(MutableCluster(world()), "node1", line)
     assert (said.stdout, said.exit) == ("", 3)
     assert "not model" in said.stderr
 
 
 def test_a_span_of_time_in_the_journal() -> None:
-    """--since and --until, in all the ways in which people write a time."""
+    """--since and --until accept the common time formats."""
     stage = MutableCluster(world())
     whole = run_line(stage, "node1", "journalctl").stdout.splitlines()
     first, last = whole[0][7:15], whole[-1][7:15]

@@ -1,4 +1,4 @@
-"""Command lines are read as the C libraries read them."""
+"""Command lines are parsed as getopt and GLib parse them."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def test_each_library_has_its_own_words(words: list[str], glib: str, getopt: str
 
 
 def test_getopt_refuses_a_value_that_is_not_wanted() -> None:
-    """It names the whole option; GLib takes no notice of the value."""
+    """getopt names the whole option in its error, whereas GLib ignores the value."""
     assert parse_args(OPTIONS, ["--all=x"]).given == [("all", None)]
     with pytest.raises(OptionError) as error:
         parse_args(OPTIONS, ["--al=x"], abbreviate=True)

@@ -1,6 +1,6 @@
-"""The program sbd says what the real one says, of plain files that take the place of its disks.
+"""The simulated sbd matches the real one, with regular files as disks.
 
-The real one is only ever asked for the commands in `HARMLESS`: its others could reset the machine.
+The real program only runs the commands in `HARMLESS`, because the others could reset the machine.
 """
 
 from __future__ import annotations

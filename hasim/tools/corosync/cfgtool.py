@@ -32,7 +32,7 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     if sorted(set(arguments)) == ["-b", "-s"] and not context.dialect.has_corosync_2:
         context.out(_format_links(context, corosync, brief=True))
         return 0
-    further = [each for each in arguments[1:] if each != arguments[0]]
+    further = [argument for argument in arguments[1:] if argument != arguments[0]]
     if arguments[0] in ("-b", "-i") or further:
         raise Unsupported(f"corosync-cfgtool {' '.join(arguments)}")
     if arguments[0] == "-s":
@@ -80,21 +80,21 @@ def _get_local_id(context: NodeContext, link: int = 0) -> str:
 
 
 def _format_legacy_links(context: NodeContext, corosync: CorosyncState) -> str:
-    """The output of `-s` in Corosync 2."""
+    """Return the output of `-s` in Corosync 2."""
     text = f"Printing ring status.\nLocal node ID {corosync.node_id}\n"
     for link in range(count_links(context.stage, context.node)):
-        own = _get_local_id(context, link) if link else corosync.bound
-        faulty = own not in context.machine.addresses and not is_loopback(own)
+        address = _get_local_id(context, link) if link else corosync.bound
+        faulty = address not in context.machine.addresses and not is_loopback(address)
         if corosync.conf.links > 1:  # a ring is faulty for all as soon as a member no longer answers in it
             others = [name for name in corosync.members if name != context.node]
             faulty = faulty or not all(is_link_up(context.stage, context.node, name, link) for name in others)
-        state = f"Marking ringid {link} interface {own} FAULTY" if faulty else f"ring {link} active with no faults"
-        text += f"RING ID {link}\n\tid\t= {own}\n\tstatus\t= {state}\n"
+        state = f"Marking ringid {link} interface {address} FAULTY" if faulty else f"ring {link} active with no faults"
+        text += f"RING ID {link}\n\tid\t= {address}\n\tstatus\t= {state}\n"
     return text
 
 
 def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool = False) -> str:
-    """The output of `-s` (with `-b` if `brief`): the state of the link to each node.
+    """Return the output of `-s` (with `-b` if `brief`): the state of the link to each node.
 
     With a transport other than knet, "addr" is the address of the last other node, as the real tool prints it.
     """
@@ -103,8 +103,8 @@ def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool 
     others = [context.stage.network.addresses[name] for _, name in states if name != context.node]
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
     for link in range(count_links(context.stage, context.node)):
-        own = _get_local_id(context, link) if link else corosync.bound if knet or not others else others[-1]
-        text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {own}\n"
+        address = _get_local_id(context, link) if link else corosync.bound if knet or not others else others[-1]
+        text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {address}\n"
         if brief:
             text += f"\tstatus\t= {''.join(BRIEF[_get_link_state(context, name, link)] for _, name in states)}\n"
         else:
@@ -114,7 +114,7 @@ def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool 
 
 
 def _list_nodes(context: NodeContext, corosync: CorosyncState) -> list[tuple[int, str]]:
-    """(node id, name) of each node in the nodelist; if that has no node ids, of each that Corosync has ever seen."""
+    """List (node id, name) for the nodelist or, if it has no ids, for every node that Corosync has seen."""
     listed = [(entry.node_id, _resolve_node(context, entry)) for entry in corosync.conf.nodes]
     if any(node_id == 0 for node_id, _ in listed) or not listed:
         return sorted((seen.node_id, name) for name, seen in corosync.seen.items())
@@ -122,7 +122,7 @@ def _list_nodes(context: NodeContext, corosync: CorosyncState) -> list[tuple[int
 
 
 def _resolve_node(context: NodeContext, entry: NodeEntry) -> str:
-    """The name of the node that an entry of the nodelist stands for; the entry's address may be a host name."""
+    """Return the name of the node that an entry of the nodelist stands for; the entry's address may be a host name."""
     known = context.stage.network.find_machine_name(entry.address)
     return known or (entry.address if entry.address in context.stage.nodes else entry.name)
 
@@ -131,12 +131,12 @@ def _get_link_state(context: NodeContext, name: str, link: int = 0) -> str:
     if name == context.node:
         return "localhost"
     stage, node = context.stage, context.node
-    there = name in stage.nodes and can_communicate(stage, node, name) and is_link_up(stage, node, name, link)
-    return "connected" if there else "disconnected"
+    reachable = name in stage.nodes and can_communicate(stage, node, name) and is_link_up(stage, node, name, link)
+    return "connected" if reachable else "disconnected"
 
 
 def _format_nodes(context: NodeContext, corosync: CorosyncState) -> str:
-    """The output of `-n`."""
+    """Return the output of `-n`."""
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
     if corosync.conf.transport != "knet":  # the members only
         for node_id, name in _list_nodes(context, corosync):

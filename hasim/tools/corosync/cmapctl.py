@@ -33,15 +33,15 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     corosync = context.stage.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
-    strange = next((each for each in arguments if each.startswith("-") and each != "-g"), None)
-    if strange is not None:
+    unknown = next((argument for argument in arguments if argument.startswith("-") and argument != "-g"), None)
+    if unknown is not None:
         raise Unsupported(f"corosync-cmapctl {' '.join(arguments)}")
     rows = sorted(_collect_keys(context, corosync))
     if arguments[:1] == ["-g"] and len(arguments) > 1:
-        found = [row for row in rows if row[0] == arguments[1]]
-        if not found:
+        matches = [row for row in rows if row[0] == arguments[1]]
+        if not matches:
             return context.fail(f"Can't get key {arguments[1]}. Error CS_ERR_NOT_EXIST")
-        rows = found
+        rows = matches
     prefixes = tuple(word for word in arguments if not word.startswith("-") and arguments[0] != "-g")
     for key, kind, value in rows:
         if not prefixes or key.startswith(prefixes):
@@ -52,8 +52,8 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
 def _collect_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row]:
     yield from _iter_configured_keys(corosync.conf.tree, "")
     conf = corosync.conf
-    own = (index for index, entry in enumerate(conf.nodes) if entry.node_id == corosync.node_id)
-    if (place := next(own, None)) is not None:
+    local_indexes = (index for index, entry in enumerate(conf.nodes) if entry.node_id == corosync.node_id)
+    if (place := next(local_indexes, None)) is not None:
         yield "nodelist.local_node_pos", "u32", str(place)
     yield "runtime.config.totem.token", "u32", str(conf.token)
     yield "runtime.config.totem.consensus", "u32", str(conf.consensus)

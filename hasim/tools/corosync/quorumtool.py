@@ -66,9 +66,9 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
         return context.fail("Cannot initialize QUORUM service" if old else "Cannot initialize CMAP service")
     if not corosync.conf.provider or not corosync.conf.votes:
         return context.fail("Unable to start votequorum status tracking: CS_ERR_BAD_HANDLE")
-    for option, what in _UNMODELLED.items():
+    for option, feature in _UNMODELLED.items():
         if option in options:
-            raise Unsupported(f"corosync-quorumtool {option} ({what})", "quorum", "")
+            raise Unsupported(f"corosync-quorumtool {option} ({feature})", "quorum", "")
     return _show(context, corosync, options)
 
 
@@ -125,13 +125,13 @@ def _format_status(context: NodeContext, corosync: CorosyncState) -> str:
 
 
 def format_ring_id(dialect: Dialect, corosync: CorosyncState) -> str:
-    """The ring id as the tools print it: hexadecimal with a dot; in Corosync 2, decimal with a slash."""
+    """Return the ring id as the tools print it: hexadecimal with a dot; in Corosync 2, decimal with a slash."""
     lowest, sequence = corosync.ring
     return f"{lowest}/{sequence}" if dialect.has_corosync_2 else f"{lowest:x}.{sequence:x}"
 
 
 def _get_address(context: NodeContext, name: str) -> str:
-    """The address that a member's Corosync is bound to."""
+    """Return the address that a member's Corosync is bound to."""
     corosync = context.stage.stacks[name].corosync
     return corosync.bound if corosync is not None else context.stage.network.addresses[name]
 
@@ -160,7 +160,7 @@ def _format_members(context: NodeContext, corosync: CorosyncState, options: dict
 
 
 def _format_device_flags(context: NodeContext, node: str) -> str:
-    """The flags of the quorum device as a node sees it: A (alive), V or NV (votes or not), NMW (no master wins).
+    """Return the flags of the quorum device as a node sees it: A (alive), V or NV (votes or not), NMW (no master wins).
 
     NR means that no device is registered.
     """

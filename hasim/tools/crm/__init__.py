@@ -1,15 +1,6 @@
-"""The program `crm` (crmsh): runs one command, the lines of a file (``-f``), or lines from standard input.
+"""The `crm` program (crmsh), which runs a command, a file of commands (``-f``) or standard input.
 
-=========== ==============================================================================
-program     the options of crm, and where its lines are read from
-shell       the state of one run: the current level, the configuration that is being edited
-tree        the classes `Level` and `Command`
-root        the top level, and the tree of all levels
-levels      one module per level: resource, node, cluster, cib, options ...
-configure   `crm configure`: editing, checking and committing the configuration
-history     `crm history`: events and transitions, read from the logs of all nodes
-preferences the settings of `crm options`
-=========== ==============================================================================
+The syntax of ``crm configure`` statements is implemented in `hasim.tools.crmsh`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Commands that set, delete or show a named value: ``THING ACTION NAME [VALUE]``."""
+"""Commands that set, delete or show an attribute: ``TARGET ACTION NAME [VALUE]``."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ __all__ = ["find_usage_error", "manage_attribute", "report_usage_error"]
 
 
 def find_usage_error(words: list[str], known: Collection[str]) -> str:
-    """The error in the arguments ``THING ACTION NAME [VALUE]``, or an empty text; `known` are the possible actions."""
+    """Validate ``TARGET ACTION NAME [VALUE]`` against the `known` actions; return the error or an empty string."""
     _, action, _, *values = words
     if action not in known:
         return f"'{action}'"
@@ -28,18 +28,18 @@ def report_usage_error(shell: CrmShell, name: str, words: list[str], problem: st
 def manage_attribute(
     shell: CrmShell, name: str, words: list[str], options: dict[str, list[str]], *, program: str = "crm_resource"
 ) -> bool:
-    """Set, delete or show a named value by running `program`.
+    """Set, delete or show an attribute by running `program`.
 
-    `words` are the typed arguments: the thing (resource or node), the action, the name, and for ``set`` the value.
-    `options` has the program's options for each action, with ``{0}``, ``{1}`` and ``{2}`` for thing, name and value.
+    `words` is ``TARGET ACTION NAME [VALUE]``, where the target is a resource or node. `options` maps each action to
+    the program's options, with ``{0}``, ``{1}`` and ``{2}`` for target, name and value.
     """
-    thing, action, attribute, *values = words
+    target, action, attribute, *values = words
     problem = find_usage_error(words, options)
-    bad = next((word for word in (thing, attribute, *values) if "'" in word), None)
+    bad = next((word for word in (target, attribute, *values) if "'" in word), None)
     if not problem and bad is not None:
         shell.console.error(f"{bad}: bad name")
         problem = f"Expected valid name, got '{bad}'"
     if problem:
         return report_usage_error(shell, name, words, problem)
-    filled = [each.format(thing, attribute, *values) for each in options[action]]
+    filled = [option.format(target, attribute, *values) for option in options[action]]
     return shell.run_program(program, *filled) == 0

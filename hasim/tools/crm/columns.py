@@ -1,4 +1,4 @@
-"""Lists of names in columns, as crm prints them on a terminal with 80 columns."""
+"""Column layout of name lists, as crm prints them on an 80-column terminal."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ _WIDTH = 80
 
 
 def format_columns(names: Sequence[str]) -> list[str]:
-    """The lines of such a list, filled row by row with as many columns of equal width as fit."""
+    """Return the lines of such a list, filled row by row with as many columns of equal width as fit."""
     columns = max(1, _WIDTH // (max([8, *map(len, names)]) + 2))
     width = _WIDTH // columns
     lines: list[str] = []

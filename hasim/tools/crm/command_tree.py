@@ -1,4 +1,4 @@
-"""The classes for crm's levels and commands, used for execution, help and completion."""
+"""The tree of crm levels and commands, used for dispatch, help and completion."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class CrmCommand:
     waits: bool = False
     help: str = ""
     newer: tuple[str, ...] = ()
-    """Those of its names that the crmsh of the 1.1 generation does not have."""
+    """The names and aliases that crmsh lacks in dialect 1.1."""
     modelled: bool = True
     """False for a command of the real crm that is refused here."""
 
@@ -83,21 +83,21 @@ class CommandLevel:
         return register
 
     def get_entries(self, *, old: bool = False) -> dict[str, CrmCommand | CommandLevel]:
-        """The levels and commands here by name and alias; with `old` only those names that crmsh of 1.1 has."""
-        found: dict[str, CrmCommand | CommandLevel] = {**self.levels}
+        """Return the levels and commands here by name and alias; with `old` only those names that crmsh of 1.1 has."""
+        entries: dict[str, CrmCommand | CommandLevel] = {**self.levels}
         for command in self.commands.values():
             newer = command.newer if old else ()
-            found |= {name: command for name in (command.name, *command.aliases) if name not in newer}
-        return found
+            entries |= {name: command for name in (command.name, *command.aliases) if name not in newer}
+        return entries
 
     def find(self, word: str, *, old: bool) -> CrmCommand | CommandLevel | None:
-        """The level or command that `word` names, exactly or as an unambiguous abbreviation; None if there is none."""
+        """Find a level or command by name or unambiguous abbreviation, or return None."""
         names = self.get_entries(old=old)
         if word in names:
             return names[word]
         begins = re.escape(word)
         for pattern in (begins,) if old else (begins, ".*".join(re.escape(letter) for letter in word)):
-            found = [each for name, each in names.items() if re.match(pattern, name, re.I)]
-            if len(found) == 1 or (old and found and all(each is found[0] for each in found)):
-                return found[0]
+            matches = [entry for name, entry in names.items() if re.match(pattern, name, re.I)]
+            if len(matches) == 1 or (old and matches and all(entry is matches[0] for entry in matches)):
+                return matches[0]
         return None

@@ -1,4 +1,4 @@
-"""The messages of crm: errors go to standard error, the rest to standard output; with 1.1, all to standard error."""
+"""Console output of crm. Errors go to standard error; in dialect 1.1 all messages do."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Console:
         self.context.out(text + "\n")
 
     def page(self, text: str) -> None:
-        """Write a text, unless it is empty. The real crm may show it in a pager."""
+        """Write a string, unless it is empty. The real crm may show it in a pager."""
         if text:
             self.out(text)
 

@@ -1,4 +1,4 @@
-"""Checks of typed names of nodes and resources."""
+"""Validation of node and resource names."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ __all__ = ["get_node_id", "is_known_node", "list_node_names", "validate_names"]
 
 
 def validate_names(shell: CrmShell, *names: str | None) -> bool:
-    """Whether no name contains a single quote; prints an error otherwise."""
+    """Return whether no name contains a single quote; prints an error otherwise."""
     for name in names:
         if name and "'" in name:
             shell.console.error(f"{name}: bad name")
@@ -17,7 +17,7 @@ def validate_names(shell: CrmShell, *names: str | None) -> bool:
 
 
 def list_node_names(shell: CrmShell) -> list[str]:
-    """The names of all nodes, including remote nodes."""
+    """Return the names of all nodes, including remote nodes."""
     cib = shell.query_cib()
     if cib is None:
         return []
@@ -27,12 +27,12 @@ def list_node_names(shell: CrmShell) -> list[str]:
 
 
 def is_known_node(shell: CrmShell, name: str) -> bool:
-    """Whether there is a node of that name; case is ignored."""
-    return name.lower() in (each.lower() for each in list_node_names(shell))
+    """Return whether there is a node of that name; case is ignored."""
+    return name.lower() in (known_name.lower() for known_name in list_node_names(shell))
 
 
 def get_node_id(shell: CrmShell, name: str) -> str | None:
-    """The id of a node according to ``crm_node -l``; None for an unknown node."""
+    """Return the id of a node according to ``crm_node -l``; None for an unknown node."""
     _, text, error = shell.capture("crm_node", "-l")
     shell.context.err(error)
     rows = (line.split() for line in text.splitlines())

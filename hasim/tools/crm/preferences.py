@@ -13,7 +13,7 @@ _COLOURS = (
 )
 
 Check = Callable[[str], str]
-"""A function that returns the error for an impossible value, or an empty text."""
+"""A function that returns the error for an impossible value, or an empty string."""
 
 
 def _check_any(value: str) -> str:
@@ -31,13 +31,13 @@ def _make_choice_check(*known: str) -> Check:
 
 def _make_multi_choice_check(*known: str) -> Check:
     def check(value: str) -> str:
-        return "" if all(each.strip() in known for each in value.split(",")) else f"{value} not in {', '.join(known)}"
+        return "" if all(part.strip() in known for part in value.split(",")) else f"{value} not in {', '.join(known)}"
 
     return check
 
 
 def _check_colour(value: str) -> str:
-    return "" if all(each in _COLOURS for each in value.split(" ")) else f"Invalid color {value}"
+    return "" if all(part in _COLOURS for part in value.split(" ")) else f"Invalid color {value}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,14 +109,14 @@ class Preferences:
     values: dict[str, str] = field(default_factory=lambda: dict(GIVEN))
 
     def get(self, name: str) -> str:
-        """The value of a preference."""
+        """Return the value of a preference."""
         return self.values.get(name, KNOWN[name].default)
 
     def set(self, name: str, value: str) -> str:
         """Set a preference. Returns an error text and sets nothing if the name is unknown or the value impossible."""
         if name not in KNOWN:
             section = name.split(".")[0]
-            known = any(each.startswith(f"{section}.") for each in KNOWN)
+            known = any(known_name.startswith(f"{section}.") for known_name in KNOWN)
             return f"Setting invalid option {name}" if known else f"Setting invalid section {section}"
         problem = KNOWN[name].check(value)
         if not problem:
@@ -124,7 +124,7 @@ class Preferences:
         return problem
 
     def is_on(self, name: str) -> bool:
-        """The value of a Boolean preference."""
+        """Return the value of a Boolean preference."""
         return self.get(name).lower() in TRUE
 
     @property

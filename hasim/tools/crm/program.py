@@ -72,10 +72,10 @@ def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
         problem = shell.preferences.set("color.style", style)
         if problem:
             return problem
-        if {each.strip() for each in style.split(",")} & {"uppercase", "color-always"}:
+        if {setting.strip() for setting in style.split(",")} & {"uppercase", "color-always"}:
             raise Unsupported(f"crm -D {style}")
-    for each in options:
-        name, *value = each.split("=")
+    for setting in options:
+        name, *value = setting.split("=")
         problem = _format_unpack_error(1 + len(value)) or _format_unpack_error(name.count(".") + 1)
         problem = problem or shell.preferences.set(name, value[0])
         if problem:
@@ -83,20 +83,20 @@ def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
     return ""
 
 
-def _format_unpack_error(found: int) -> str:
-    """The error text of Python, which crm shows, for a text that does not split into two parts; empty if it does."""
-    few = f"not enough values to unpack (expected 2, got {found})"
-    return "" if found == 2 else few if found < 2 else "too many values to unpack (expected 2)"
+def _format_unpack_error(count: int) -> str:
+    """Return the Python error that crm shows when a value does not split into two parts, or an empty string."""
+    few = f"not enough values to unpack (expected 2, got {count})"
+    return "" if count == 2 else few if count < 2 else "too many values to unpack (expected 2)"
 
 
 def _split(arguments: list[str]) -> tuple[list[str], list[str]]:
-    """The options of crm itself, and the words of the command, which begin at the first word that is no option."""
+    """Split the arguments into crm's own options and the command, which starts at the first non-option."""
     index = 0
     valued = [
         spelling
-        for each in OPTIONS
-        if each.takes is OptionArity.VALUE
-        for spelling in (f"-{each.short}", f"--{each.long}")
+        for option in OPTIONS
+        if option.takes is OptionArity.VALUE
+        for spelling in (f"-{option.short}", f"--{option.long}")
     ]
     while index < len(arguments) and arguments[index].startswith("-") and arguments[index] != "-":
         index += 2 if arguments[index] in valued else 1
@@ -123,7 +123,7 @@ def _run(shell: CrmShell, words: list[str], file: str) -> int:
 
 
 def _quote_word(word: str) -> str:
-    """The word, in quotes if it contains blanks; the kind of quote is one that it does not contain if possible."""
+    """Quote a word that contains spaces, preferably with a quote character that it does not contain."""
     if " " not in word:
         return word
     quote = "'" if '"' in word else '"'

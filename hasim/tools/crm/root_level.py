@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.configure import assist
-from hasim.tools.crm.configure import cib_commands as configure_whole
-from hasim.tools.crm.configure import edit_commands as configure_edits
+from hasim.tools.crm.configure import assist, cib_commands, edit_commands
 from hasim.tools.crm.configure import level as configure
 from hasim.tools.crm.history import level as history
 from hasim.tools.crm.history import transitions as history_transitions
@@ -55,7 +53,7 @@ STATUS_OPTIONS = {
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
     """show the cluster's state, with options of crm_mon or their names: bynode, inactive, ops, timing, failcounts"""
     shows_more = not shell.context.dialect.has_crmsh_2
-    chosen = [STATUS_OPTIONS.get(each, each) for each in arguments] or ["-r"] * shows_more
+    chosen = [STATUS_OPTIONS.get(argument, argument) for argument in arguments] or ["-r"] * shows_more
     pending = ["-j"] * shows_more
     code, text, error = shell.capture("crm_mon", "-1", *pending, *chosen)
     if code != 0:
@@ -70,7 +68,7 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
     """check the configuration and the state of the cluster: verify [scores]"""
     code, text, error = shell.capture("crm_verify", "-LVVV")
     _, simulated, _ = shell.capture("crm_simulate", "-L", *(["-s"] if "scores" in arguments else []))
-    shell.console.out("\n".join(each for each in (text + simulated.strip(), error.strip()) if each))
+    shell.console.out("\n".join(output for output in (text + simulated.strip(), error.strip()) if output))
     return code == 0 and not error
 
 
@@ -102,18 +100,18 @@ _BELOW_CONFIGURE = (
     ra.LEVEL,
     unsupported.TEMPLATE,
 )
-ROOT.levels = {each.name: each for each in _BELOW_ROOT}
-configure.LEVEL.levels = {each.name: each for each in _BELOW_CONFIGURE}
+ROOT.levels = {sublevel.name: sublevel for sublevel in _BELOW_ROOT}
+configure.LEVEL.levels = {sublevel.name: sublevel for sublevel in _BELOW_CONFIGURE}
 cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
 
 
 def list_levels() -> Iterator[tuple[tuple[str, ...], CommandLevel]]:
-    """Every level with the words that lead to it, the root first; one that can be reached in two ways comes once."""
+    """List every level once with its path, starting with the root."""
     seen: list[CommandLevel] = []
     waiting: list[tuple[tuple[str, ...], CommandLevel]] = [((), ROOT)]
     while waiting:
         path, level = waiting.pop(0)
-        if not any(level is each for each in seen):
+        if not any(level is visited for visited in seen):
             seen.append(level)
             yield path, level
             waiting += [((*path, name), below) for name, below in level.levels.items()]
@@ -124,8 +122,8 @@ for _path, _level in list_levels():
 
 __all__ = [
     "ROOT",
-    "configure_edits",
-    "configure_whole",
+    "cib_commands",
+    "edit_commands",
     "history_transitions",
     "list_levels",
     "resource_attributes",

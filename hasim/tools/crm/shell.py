@@ -1,4 +1,4 @@
-"""The state of one run of crm (the current level, the edited configuration), and the execution of its lines."""
+"""The crm shell: the current level, the draft configuration, and command dispatch."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
 
 
 class QuitShell(Exception):
-    """Raised to leave crm; `whole` is False if the last commit failed, which gives the exit status 1."""
+    """Raised to exit crm, with a flag that is False if the last commit failed (exit status 1)."""
 
-    def __init__(self, whole: bool) -> None:
+    def __init__(self, succeeded: bool) -> None:
         super().__init__()
-        self.whole = whole
+        self.whole = succeeded
 
 
 class CrmShell:
@@ -54,7 +54,7 @@ class CrmShell:
         self.shadow_is_temporary = False
         self.what_if = ScratchStatus()
         self.report: object = None
-        """The `Report` of the level ``history``; None before its first use."""
+        """The `HistoryReport`, or None before the ``history`` level is used."""
         self.console = Console(context)
         self.preferences = Preferences()
         self.stack = [root]
@@ -95,24 +95,24 @@ class CrmShell:
             self.use_shadow(self.shadow)
 
     def get_live_context(self) -> ProgramContext:
-        """The context with access to the cluster instead of a shadow configuration."""
+        """Return the context with access to the cluster instead of a shadow configuration."""
         return replace(self.context, cluster=self.live)
 
-    def query_cib(self, *asked: str) -> Cib | None:
-        """The CIB; prints an error and returns None if there is no connection to the cluster.
+    def query_cib(self, *operation: str) -> Cib | None:
+        """Query the CIB. Without a connection, print an error and return None.
 
-        `asked` are the further options with which crmsh asks cibadmin; the error names them.
+        The argument holds the extra options that crmsh passes to cibadmin, which the error message quotes.
         """
         try:
             return self.context.cluster.query()
         except NotConnectedError:
-            options = ["-Ql", *asked]
+            options = ["-Ql", *operation]
             _, _, error = self.capture("cibadmin", *options)
             self.console.error(f"running cibadmin {' '.join(options)}: {error}")
             return None
 
     def get_draft(self) -> DraftCib | None:
-        """The configuration that is being edited, read from the CIB on first use; None without connection."""
+        """Return the configuration that is being edited, read from the CIB on first use; None without connection."""
         if self._draft is None:
             cib = self.query_cib()
             if cib is not None:
@@ -120,7 +120,7 @@ class CrmShell:
         return self._draft
 
     def require_draft(self) -> DraftCib:
-        """The same as `draft`, but raises CommandError without connection."""
+        """Return the draft, or raise CommandError if there is no connection."""
         draft = self.get_draft()
         if draft is None:
             raise CommandError("No CIB!")
@@ -166,7 +166,7 @@ class CrmShell:
         self._draft = None
 
     def make_formatter(self, draft: DraftCib) -> ConfigFormatter:
-        """A `ConfigFormatter`, which shows the objects of a draft as statements."""
+        """Return a `ConfigFormatter`, which shows the objects of a draft as statements."""
         return ConfigFormatter(draft.cib.configuration, CibSchema(draft.cib.root.get("validate-with") or ""))
 
     def flush_messages(self, messages: DiagnosticList) -> None:
@@ -175,7 +175,7 @@ class CrmShell:
         messages.clear()
 
     def is_running(self, resource: str) -> bool:
-        """Whether a resource runs on any node; for a resource in a clone, any instance. Always False on a CIB file."""
+        """Return whether a resource, or any of its clone instances, is running. Always False with a CIB file."""
         if not self.context.cluster.live:
             return False
         _, text, _ = self.capture("crm_resource", "-W", "-r", self._find_clone(resource) or resource)
@@ -187,7 +187,7 @@ class CrmShell:
         return above.id if above is not None and above.element.tag in ("clone", "master") else None
 
     def confirm(self, question: str) -> bool:
-        """The answer to a question: yes with --force, else no, since there is no terminal to ask at."""
+        """Return the answer to a question: yes with --force, else no, since there is no terminal to ask at."""
         if self.preferences.force:
             self.console.info(f"{question} [YES]")
         return self.preferences.force
@@ -206,37 +206,37 @@ class CrmShell:
         command: CrmCommand | None = None
         try:
             command, arguments = self._descend(words)
-            whole = command is None or self._execute(command, arguments)
+            succeeded = command is None or self._execute(command, arguments)
         except CommandError as error:
             self.console.error(f"{self.qualified_name}: {error}")
-            whole = False
-        if command is not None or not whole:
-            whole = self._return_to(self._mark) and whole
-        if whole and command is not None and command.waits and self.preferences.wait:
+            succeeded = False
+        if command is not None or not succeeded:
+            succeeded = self._return_to(self._mark) and succeeded
+        if succeeded and command is not None and command.waits and self.preferences.wait:
             return self.wait_for_idle()
-        return whole
+        return succeeded
 
     def _descend(self, words: list[str]) -> tuple[CrmCommand | None, list[str]]:
         rest = list(words)
         while rest:
             word = rest.pop(0)
             self.command_name = word
-            found = self.level.find(word, old=self.context.dialect.has_crmsh_2)
-            if found is None:
+            entry = self.level.find(word, old=self.context.dialect.has_crmsh_2)
+            if entry is None:
                 raise CommandError("No such command")
-            self._announce(word, found)
-            self.command_name = word if self.context.dialect.has_crmsh_2 else found.name
-            if isinstance(found, CrmCommand):
-                return found, rest
-            self.enter(found)
+            self._announce(word, entry)
+            self.command_name = word if self.context.dialect.has_crmsh_2 else entry.name
+            if isinstance(entry, CrmCommand):
+                return entry, rest
+            self.enter(entry)
         return None, []
 
-    def _announce(self, word: str, found: CrmCommand | CommandLevel) -> None:
-        if self.context.dialect.has_crmsh_2 or word == found.name:
+    def _announce(self, word: str, entry: CrmCommand | CommandLevel) -> None:
+        if self.context.dialect.has_crmsh_2 or word == entry.name:
             return
-        if isinstance(found, CrmCommand) and word in found.aliases and word not in ("-h", "--help"):
-            self.console.warning(f"This command '{word}' is deprecated, please use '{found.name}'")
-        self.console.info(f'"{word}" is accepted as "{found.name}"')
+        if isinstance(entry, CrmCommand) and word in entry.aliases and word not in ("-h", "--help"):
+            self.console.warning(f"This command '{word}' is deprecated, please use '{entry.name}'")
+        self.console.info(f'"{word}" is accepted as "{entry.name}"')
 
     def enter(self, level: CommandLevel) -> None:
         """Go to a level below the current one."""
@@ -251,30 +251,30 @@ class CrmShell:
         return command.function(self, arguments) is not False
 
     def _return_to(self, depth: int) -> bool:
-        whole = True
+        succeeded = True
         while len(self.stack) > max(depth, 1):
-            whole = self.pop_level() and whole
-        return whole
+            succeeded = self.pop_level() and succeeded
+        return succeeded
 
     def pop_level(self) -> bool:
-        """Go to the level above, after the work that is due when a level is left. False if that failed."""
-        whole = self.leave()
+        """Leave the current level, running its exit hook. Return False if the hook failed."""
+        succeeded = self.leave()
         if len(self.stack) > 1:
             self.stack.pop()
-        return whole
+        return succeeded
 
     def go_up(self) -> bool:
         """Go to the level above, and stay there after the current line."""
-        whole = self.pop_level()
+        succeeded = self.pop_level()
         self.stay()
-        return whole
+        return succeeded
 
     def stay(self) -> None:
         """Stay at the current level after the current line, instead of returning to the previous one."""
         self._mark = len(self.stack)
 
     def leave(self) -> bool:
-        """Do the work that is due when the current level is left, such as committing changes. False if it failed."""
+        """Run the exit hook of the current level, such as committing changes. Return False if it failed."""
         return self.level.on_leave is None or self.level.on_leave(self)
 
     def wait_for_idle(self) -> bool:

@@ -1,4 +1,4 @@
-"""The arguments with which commands of crm choose the output of a simulation."""
+"""Parse the arguments that select the output of a simulation in crm."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ _VERBOSE = re.compile("v+")
 
 
 def parse_simulation_options(shell: CrmShell, words: list[str]) -> list[str] | None:
-    """The options of ``crm_simulate`` for these words; prints an error and returns None if one is unknown."""
+    """Return the options of ``crm_simulate`` for these words; prints an error and returns None if one is unknown."""
     known = {"nograph": [], "actions": [], "scores": ["-s"], "utilization": ["-U"]}
-    found: list[str] = []
+    options: list[str] = []
     for word in words:
         if word not in known and not _VERBOSE.fullmatch(word):
             shell.console.error(f"Bad usage: '{shell.command_name} {' '.join(words)}'")
             return None
     for word in ("scores", "utilization"):
-        found += known[word] if word in words else []
-    return found
+        options += known[word] if word in words else []
+    return options

@@ -30,25 +30,25 @@ def _list_others(page: StatusReport) -> tuple[str, list[FenceOperation]]:
 
 
 def build_failed_fencing(page: StatusReport) -> list[str] | None:
-    """The section of failed operations; None if there are none."""
-    lines = [f"  * {format_fencing_summary(page.fencing, one)}" for one in _list_failed(page)]
+    """Return the section of failed operations; None if there are none."""
+    lines = [f"  * {format_fencing_summary(page.fencing, operation)}" for operation in _list_failed(page)]
     return ["Failed Fencing Actions:", *lines] if lines else None
 
 
 def build_fencing_history(page: StatusReport) -> list[str] | None:
-    """The section of pending and, if asked for, successful operations; None if there are none."""
+    """Return the section of pending and, if asked for, successful operations; None if there are none."""
     title, operations = _list_others(page)
-    lines = [f"  * {format_fencing_summary(page.fencing, one)}" for one in operations]
+    lines = [f"  * {format_fencing_summary(page.fencing, operation)}" for operation in operations]
     return [f"{title}:", *lines] if lines else None
 
 
 def format_legacy_failed_fencing(page: StatusReport) -> Iterator[str]:
-    """The lines of `build_failed_fencing` in the form of Pacemaker 1.1."""
+    """Yield the lines of `build_failed_fencing` in the form of Pacemaker 1.1."""
     yield from _format_legacy_section("Failed Fencing Actions", page, _list_failed(page))
 
 
 def format_legacy_fencing_history(page: StatusReport) -> Iterator[str]:
-    """The lines of `build_fencing_history` in the form of Pacemaker 1.1."""
+    """Yield the lines of `build_fencing_history` in the form of Pacemaker 1.1."""
     yield from _format_legacy_section(*_build_section(page))
 
 
@@ -60,5 +60,5 @@ def _build_section(page: StatusReport) -> tuple[str, StatusReport, list[FenceOpe
 def _format_legacy_section(title: str, page: StatusReport, operations: list[FenceOperation]) -> Iterator[str]:
     if operations:
         yield from ("", f"{title}:")
-        for one in operations:
-            yield from format_legacy_fencing(page.fencing, one)
+        for operation in operations:
+            yield from format_legacy_fencing(page.fencing, operation)

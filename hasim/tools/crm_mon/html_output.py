@@ -56,16 +56,16 @@ _STYLE = """\
 
 
 def render_html(page: StatusReport) -> str:
-    """The whole page. Raises Unsupported if there is a fencing history to show."""
+    """Render the HTML page. Raises Unsupported if it would include a fencing history."""
     if build_failed_fencing(page) or build_fencing_history(page):
         raise Unsupported("fencing history on a web page", "crm_mon", "")
     body = [make_element("li", format_pacemakerd_status(page.launcher, page.checked))] if page.checked else []
-    body += [each for make in _SECTIONS for each in make(page)]
+    body += [item for make in _SECTIONS for item in make(page)]
     return wrap_page(page.screen, body, page.style.dialect)
 
 
 def wrap_page(screen: MonitorOptions, body: Iterable[HtmlElement], dialect: Dialect) -> str:
-    """A page with this body and the head that the options ask for. Raises Unsupported for other dialects than 2.1."""
+    """Wrap a body in a page with the requested head. Raises Unsupported except in dialect 2.1."""
     if dialect not in _MODELLED:
         raise Unsupported("crm_mon --output-as=html outside dialect 2.1", "crm_mon", "")
     parsed = screen.parsed
@@ -95,11 +95,11 @@ def _build_text_items(texts: Iterable[str]) -> list[HtmlElement]:
 
 
 def _build_items(entries: Iterable[ListEntry], colon: str = "") -> list[HtmlElement]:
-    """List items for entries; those below an entry become a nested list, or stay in this one if it has no text."""
-    found = []
+    """Build list items. Children become a nested list, or siblings if their parent has no text."""
+    items = []
     for entry in entries:
-        found += [_build_item(entry, colon)] if entry.text else _build_items(entry.below)
-    return found
+        items += [_build_item(entry, colon)] if entry.text else _build_items(entry.below)
+    return items
 
 
 def _build_item(entry: ListEntry, colon: str) -> HtmlElement:
@@ -109,27 +109,27 @@ def _build_item(entry: ListEntry, colon: str) -> HtmlElement:
 
 
 def _build_summary(page: StatusReport) -> list[HtmlElement]:
-    shows, found = page.screen.has_section, []
+    shows, items = page.screen.has_section, []
     if shows("stack"):
-        found.append(
+        items.append(
             _build_labelled_item(
                 "Stack", make_span(get_unique_value(page.cluster, "cluster-infrastructure") or "unknown")
             )
         )
     if shows("dc") or has_no_dc(page):
-        found.append(_build_labelled_item("Current DC", *_build_dc(page)))
+        items.append(_build_labelled_item("Current DC", *_build_dc(page)))
     if shows("times") and not page.quiet:
-        found.append(_build_labelled_item("Last updated", make_span(page.calendar(page.now))))
-        found.append(_build_labelled_item("Last change", make_span(format_last_change(page.cluster))))
+        items.append(_build_labelled_item("Last updated", make_span(page.calendar(page.now))))
+        items.append(_build_labelled_item("Last change", make_span(format_last_change(page.cluster))))
     if shows("counts"):
-        found += [
+        items += [
             make_element("li", make_span(format_node_count(page.cluster))),
             make_element("li", *_build_resource_count(page)),
         ]
     options = (
         [*_build_text_items(format_cluster_options(page.cluster)), _build_management(page)] if shows("options") else []
     )
-    return _build_optional_section("Cluster Summary", found) + _build_optional_section("Config Options", options)
+    return _build_optional_section("Cluster Summary", items) + _build_optional_section("Config Options", options)
 
 
 def _build_labelled_item(name: str, *values: HtmlElement) -> HtmlElement:
@@ -137,7 +137,7 @@ def _build_labelled_item(name: str, *values: HtmlElement) -> HtmlElement:
 
 
 def _build_dc(page: StatusReport) -> list[HtmlElement]:
-    dc = next((each for each in page.cluster.nodes if each.is_dc), None)
+    dc = next((node for node in page.cluster.nodes if node.is_dc), None)
     if dc is None:
         return [make_span("NONE", "warning")]
     version = get_unique_value(page.cluster, "dc-version") or "unknown"
@@ -148,27 +148,27 @@ def _build_dc(page: StatusReport) -> list[HtmlElement]:
 
 
 def _build_resource_count(page: StatusReport) -> list[HtmlElement]:
-    """The number of resource instances, and how many are disabled or blocked."""
+    """Return the number of resource instances, and how many are disabled or blocked."""
     counts = page.counts
     text = f"{counts.instances} resource instance{'' if counts.instances == 1 else 's'} configured"
     end = " from further action due to failure)" if counts.blocked else ")"
     held = [(counts.disabled, "DISABLED"), (counts.blocked, "BLOCKED")]
-    found: list[HtmlElement] = []
+    items: list[HtmlElement] = []
     for number, word in held:
         if number:
-            found += [make_span(f", {number} " if found else f"{text} ({number} "), make_span(word, "bold")]
-    return [*found, make_span(end)] if found else [make_span(text)]
+            items += [make_span(f", {number} " if items else f"{text} ({number} "), make_span(word, "bold")]
+    return [*items, make_span(end)] if items else [make_span(text)]
 
 
 def _build_management(page: StatusReport) -> HtmlElement:
     options = page.cluster.options
-    what = make_span("Resource management: ")
+    label = make_span("Resource management: ")
     if options.maintenance_mode:
         text = " (the cluster will not attempt to start, stop, or recover services)"
-        return make_element("li", what, make_span("DISABLED", "bold"), make_span(text))
+        return make_element("li", label, make_span("DISABLED", "bold"), make_span(text))
     if options.stop_all_resources:
         return make_element(
-            "li", what, make_span("STOPPED", "bold"), make_span(" (the cluster will keep all resources stopped)")
+            "li", label, make_span("STOPPED", "bold"), make_span(" (the cluster will keep all resources stopped)")
         )
     return make_element("li", "Resource management: enabled")
 
@@ -176,15 +176,15 @@ def _build_management(page: StatusReport) -> HtmlElement:
 def _build_nodes(page: StatusReport) -> list[HtmlElement]:
     if not page.screen.has_section("nodes"):
         return []
-    shown = [each for each in page.cluster.nodes if page.style.is_node_visible(each.name)]
-    return _build_optional_section("Node List", [_build_node(each, page) for each in shown])
+    shown = [node for node in page.cluster.nodes if page.style.is_node_visible(node.name)]
+    return _build_optional_section("Node List", [_build_node(node, page) for node in shown])
 
 
-def _build_node(each: Node, page: StatusReport) -> HtmlElement:
-    name = f"{format_node_name(each, page.style)}:"
+def _build_node(node: Node, page: StatusReport) -> HtmlElement:
+    name = f"{format_node_name(node, page.style)}:"
     if not page.style.by_node:
-        return make_element("li", make_span(name, "bold"), *_build_status(each, page))
-    running = build_node_resource_entries(each, page.style)
+        return make_element("li", make_span(name, "bold"), *_build_status(node, page))
+    running = build_node_resource_entries(node, page.style)
     below = (
         [make_element("li", make_element("h3", "Resources"), make_element("ul", *_build_items(running)))]
         if running
@@ -193,24 +193,24 @@ def _build_node(each: Node, page: StatusReport) -> HtmlElement:
     return make_element(
         "li",
         make_element("h3", name),
-        make_element("ul", make_element("li", make_span("Status:"), *_build_status(each, page), *below)),
+        make_element("ul", make_element("li", make_span("Status:"), *_build_status(node, page), *below)),
     )
 
 
-def _build_status(each: Node, page: StatusReport) -> list[HtmlElement]:
-    found = [make_span(" online", "online") if each.online else make_span(" OFFLINE", "offline")]
-    active = ", with active resources" if each.running else ""
-    if each.standby_on_fail:
-        found.append(make_span(f" (in standby due to on-fail{active})", "standby"))
-    elif each.standby:
-        found.append(make_span(f" (in standby{active})", "standby"))
-    if each.maintenance:
-        found.append(make_span(" (in maintenance mode)", "maint"))
-    health = get_node_health(each, page.cluster)
+def _build_status(node: Node, page: StatusReport) -> list[HtmlElement]:
+    spans = [make_span(" online", "online") if node.online else make_span(" OFFLINE", "offline")]
+    active = ", with active resources" if node.running else ""
+    if node.standby_on_fail:
+        spans.append(make_span(f" (in standby due to on-fail{active})", "standby"))
+    elif node.standby:
+        spans.append(make_span(f" (in standby{active})", "standby"))
+    if node.maintenance:
+        spans.append(make_span(" (in maintenance mode)", "maint"))
+    health = get_node_health(node, page.cluster)
     if health <= 0:
-        found.append(make_span(" (health is RED)", "health_red") if health < 0 else make_span(_YELLOW, "health_yellow"))
-    feature_set = format_feature_set(each, page.style)
-    return [*found, make_span(feature_set)] if feature_set else found
+        spans.append(make_span(" (health is RED)", "health_red") if health < 0 else make_span(_YELLOW, "health_yellow"))
+    feature_set = format_feature_set(node, page.style)
+    return [*spans, make_span(feature_set)] if feature_set else spans
 
 
 _YELLOW = " (health is YELLOW)"
@@ -227,18 +227,18 @@ def _build_resources(page: StatusReport) -> list[HtmlElement]:
 def _build_attributes(page: StatusReport) -> list[HtmlElement]:
     if not page.screen.has_section("attributes"):
         return []
-    found = []
-    for each in list_attribute_nodes(page.cluster, page.style):
-        items = [_build_attribute(name, value, each) for name, value in list_visible_attributes(each, page.style)]
-        found.append(
-            make_element("li", make_element("h3", f"{format_node_name(each, page.style)}:"), make_element("ul", *items))
+    sections = []
+    for node in list_attribute_nodes(page.cluster, page.style):
+        items = [_build_attribute(name, value, node) for name, value in list_visible_attributes(node, page.style)]
+        sections.append(
+            make_element("li", make_element("h3", f"{format_node_name(node, page.style)}:"), make_element("ul", *items))
         )
-    return _build_optional_section("Node Attributes", found)
+    return _build_optional_section("Node Attributes", sections)
 
 
-def _build_attribute(name: str, value: str, each: Node) -> HtmlElement:
-    """The item for a node attribute. As in the real tool, the remark about degraded connectivity lacks its ``)``."""
-    text, expected, score = f"{name}: {value}", compute_expected_score(name, each), parse_leading_int(value)
+def _build_attribute(name: str, value: str, node: Node) -> HtmlElement:
+    """Build the item for a node attribute. As in the real tool, the connectivity note lacks its ``)``."""
+    text, expected, score = f"{name}: {value}", compute_expected_score(name, node), parse_leading_int(value)
     if expected is None or score >= max(expected, 1):
         return make_element("li", text if expected is None else make_span(text))
     remark = "(connectivity is lost)" if score <= 0 else f"(connectivity is degraded -- expected {expected}"
@@ -259,15 +259,15 @@ def _build_history(page: StatusReport) -> list[HtmlElement]:
 
 
 def _build_node_items(entries: Iterable[ListEntry]) -> list[HtmlElement]:
-    """Items for entries of nodes, which are called `name:` here instead of `Node: name`."""
+    """Return items for entries of nodes, which are called `name:` here instead of `Node: name`."""
     return [_build_item(replace(entry, text=entry.text.removeprefix("Node: ")), ":") for entry in entries]
 
 
 def _build_failures(page: StatusReport) -> list[HtmlElement]:
     if not page.screen.has_section("failures"):
         return []
-    found = list_failures(page.cluster, page.style)
-    lines = [line for failure in found for line in format_failure(failure, page.style, page.calendar)]
+    failures = list_failures(page.cluster, page.style)
+    lines = [line for failure in failures for line in format_failure(failure, page.style, page.calendar)]
     return _build_optional_section("Failed Resource Actions", _build_text_items(lines))
 
 

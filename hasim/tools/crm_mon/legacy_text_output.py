@@ -27,7 +27,7 @@ __all__ = ["render_legacy_text"]
 
 
 def render_legacy_text(page: StatusReport) -> str:
-    """The whole text."""
+    """Render the status as text."""
     return "".join(line + "\n" for line in _iter_lines(page))
 
 
@@ -103,9 +103,9 @@ def _format_tree(title: str, entries: list[ListEntry], indent: str) -> Iterator[
 
 
 def _format_failures(page: StatusReport) -> list[str]:
-    found = list_failures(page.cluster, page.style)
+    failures = list_failures(page.cluster, page.style)
     lines = []
-    for failure in found:
+    for failure in failures:
         first, *more = format_failure(failure, page.style, page.calendar)
         lines += [f"* {first}", *more]
     return ["", "Failed Resource Actions:", *lines] if lines else []

@@ -11,7 +11,7 @@ _STATES = ("online", "standby", "maintenance")
 
 
 def render_one_line(cluster: WorkingSet) -> tuple[str, bool]:
-    """The line, and whether it is a warning."""
+    """Return the line, and whether it is a warning."""
     offline = " ".join(f"offline node: {node.name}" for node in cluster.nodes if not node.online)
     warnings = [] if any(node.is_dc for node in cluster.nodes) else ["No DC"]
     warnings += [offline] if offline else []
@@ -22,8 +22,8 @@ def render_one_line(cluster: WorkingSet) -> tuple[str, bool]:
 
 def _format_nodes(cluster: WorkingSet) -> list[str]:
     numbers = {state: sum(_get_state(node) == state for node in cluster.nodes) for state in _STATES}
-    found = [f"{numbers['online']} node{_pluralize(numbers['online'])} online"]
-    return found + [f"{n} {state} node{_pluralize(n)}" for state, n in numbers.items() if n and state != "online"]
+    parts = [f"{numbers['online']} node{_pluralize(numbers['online'])} online"]
+    return parts + [f"{n} {state} node{_pluralize(n)}" for state, n in numbers.items() if n and state != "online"]
 
 
 def _format_resources(cluster: WorkingSet) -> str:

@@ -132,7 +132,7 @@ class MonitorOptions:
         return "html-cgi" in self.parsed or "web-cgi" in self.parsed
 
     def has_section(self, section: Section) -> bool:
-        """Whether a section is selected."""
+        """Return whether a section is selected."""
         return section in self.sections
 
 

@@ -58,7 +58,7 @@ def _show_version(screen: MonitorOptions, dialect: Dialect, arguments: list[str]
 
 
 def _redirect_output(context: ProgramContext, screen: MonitorOptions) -> ProgramContext:
-    """The context with its output redirected to the file that the options name."""
+    """Return the context with its output redirected to the file that the options name."""
     if screen.target == "-":
         return context
     path = context.resolve_path(screen.target)
@@ -130,7 +130,7 @@ def _render(page: StatusReport, arguments: list[str]) -> str:
 
 
 def _render_xml(screen: MonitorOptions, content: list[Element], dialect: Dialect, arguments: list[str]) -> str:
-    """The XML document, for -X with the older root element."""
+    """Return the XML document, for -X with the older root element."""
     if "xml" in screen.parsed:
         return escape_non_ascii(
             write_xml(Element("crm_mon", {"version": get_pacemaker_version(dialect)}, tuple(content)))

@@ -41,7 +41,7 @@ Clock = Callable[[float], str]
 
 @dataclass(frozen=True, slots=True)
 class StatusReport:
-    """All data from which one output is made."""
+    """The data from which crm_mon renders one status report."""
 
     cluster: WorkingSet
     screen: MonitorOptions
@@ -63,7 +63,7 @@ class StatusReport:
 
 
 def format_dc(page: StatusReport) -> str:
-    """The DC, its version, and whether its partition has quorum."""
+    """Return the DC, its version, and whether its partition has quorum."""
     dc = next((node for node in page.cluster.nodes if node.is_dc), None)
     if dc is None:
         return "NONE"
@@ -74,23 +74,23 @@ def format_dc(page: StatusReport) -> str:
 
 
 def format_pacemakerd_status(state: str, checked: str) -> str:
-    """The first line of 2.1.5's output on a live cluster."""
+    """Return the first line of 2.1.5's output on a live cluster."""
     return f"Status of pacemakerd: '{state}' (last updated {checked})"
 
 
 def get_unique_value(cluster: WorkingSet, name: str) -> str:
-    """The value of the only nvpair with this name in the whole CIB; empty if there is none, or several."""
-    pairs = [each for each in cluster.cib.root.walk() if each.tag == "nvpair" and each.get("name") == name]
+    """Return the value of the only nvpair with this name in the whole CIB; empty if there is none, or several."""
+    pairs = [element for element in cluster.cib.root.walk() if element.tag == "nvpair" and element.get("name") == name]
     return pairs[0].get("value", "") or "" if len(pairs) == 1 else ""
 
 
 def has_no_dc(page: StatusReport) -> bool:
-    """Whether no DC is known, which is shown even if the section is not selected."""
+    """Return whether no DC is known, which is shown even if the section is not selected."""
     return not any(node.is_dc for node in page.cluster.nodes)
 
 
 def format_last_change(cluster: WorkingSet) -> str:
-    """The time, user, client and node of the last change of the configuration, as far as they are recorded."""
+    """Return the time, user, client and node of the last change of the configuration, as far as they are recorded."""
     root = cluster.cib.root
     words = (("by", "update-user"), ("via", "update-client"), ("on", "update-origin"))
     more = [f" {word} {value}" for word, name in words if (value := root.get(name)) is not None]
@@ -98,7 +98,7 @@ def format_last_change(cluster: WorkingSet) -> str:
 
 
 def format_management_warning(cluster: WorkingSet) -> list[str]:
-    """The warning about maintenance mode or stop-all-resources; empty if neither is set."""
+    """Return the warning about maintenance mode or stop-all-resources; empty if neither is set."""
     if cluster.options.maintenance_mode:
         return [
             "",
@@ -111,7 +111,7 @@ def format_management_warning(cluster: WorkingSet) -> list[str]:
 
 
 def build_node_tree(page: StatusReport) -> list[ListEntry]:
-    """The entries of the node list; when grouped by node, each with its resources."""
+    """Return the entries of the node list; when grouped by node, each with its resources."""
     if not page.style.by_node:
         return build_node_entries(page.cluster, page.style)
     shown = (node for node in page.cluster.nodes if page.style.is_node_visible(node.name))
@@ -127,13 +127,13 @@ def _add_resources(node: Node, page: StatusReport) -> ListEntry | None:
 
 
 def format_no_resources(style: DisplayOptions) -> str:
-    """The text for an empty resource list."""
+    """Return the text for an empty resource list."""
     which = "inactive " if style.by_node else "" if style.inactive else "active "
     return f"No {which}resources"
 
 
 def build_attribute_tree(page: StatusReport) -> list[ListEntry]:
-    """The entries of the nodes with their attributes below."""
+    """Return the entries of the nodes with their attributes below."""
     nodes = list_attribute_nodes(page.cluster, page.style)
     lines = {node: format_attributes(node, page.style) for node in nodes}
     return [
@@ -143,7 +143,7 @@ def build_attribute_tree(page: StatusReport) -> list[ListEntry]:
 
 
 def make_display_options(screen: MonitorOptions, dialect: Dialect, cluster: WorkingSet) -> DisplayOptions:
-    """The style for the listings that the command line selects."""
+    """Derive the display options from the command line."""
     parsed = screen.parsed
     style = DisplayOptions(
         dialect,
@@ -162,10 +162,10 @@ def make_display_options(screen: MonitorOptions, dialect: Dialect, cluster: Work
 
 
 def _select_resources(name: str, cluster: WorkingSet) -> frozenset[str]:
-    """The ids that --resource selects by id or tag; for a unique instance only the first one that is found."""
+    """Return the ids that --resource selects by id or tag; for a unique instance only the first one that is found."""
     parts = [part for top in cluster.resources for part in top.walk()]
-    found = next((part for part in parts if name in (part.id, part.configured_id)), None)
-    return frozenset([found.id]) if found is not None and found.unique else _list_tagged(name, cluster)
+    match = next((part for part in parts if name in (part.id, part.configured_id)), None)
+    return frozenset([match.id]) if match is not None and match.unique else _list_tagged(name, cluster)
 
 
 def _list_tagged(name: str, cluster: WorkingSet) -> frozenset[str]:

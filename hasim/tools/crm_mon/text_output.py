@@ -27,7 +27,7 @@ __all__ = ["format_cluster_options", "get_resource_title", "render_text"]
 
 
 def render_text(page: StatusReport) -> str:
-    """The whole text."""
+    """Render the status as text."""
     sections = [section for make in _SECTIONS if (section := make(page)) is not None]
     return "\n".join("".join(line + "\n" for line in lines) for lines in sections)
 
@@ -68,7 +68,7 @@ def _format_times(page: StatusReport) -> list[str]:
 
 
 def format_cluster_options(cluster: WorkingSet) -> list[str]:
-    """The descriptions of the cluster options."""
+    """Return the descriptions of the cluster options."""
     options = cluster.options
     policies = {
         "freeze": "Freeze resources",
@@ -91,7 +91,7 @@ def _build_nodes(page: StatusReport) -> list[str] | None:
 
 
 def get_resource_title(style: DisplayOptions) -> str:
-    """The title of the list of resources."""
+    """Return the title of the list of resources."""
     if style.by_node:
         return "Inactive Resources"
     return "Full List of Resources" if style.inactive else "Active Resources"
@@ -129,8 +129,8 @@ def _build_history_section(title: str, page: StatusReport, lines: list[str]) -> 
 def _build_failures(page: StatusReport) -> list[str] | None:
     if not page.screen.has_section("failures"):
         return None
-    found = list_failures(page.cluster, page.style)
-    texts = [line for failure in found for line in format_failure(failure, page.style, page.calendar)]
+    failures = list_failures(page.cluster, page.style)
+    texts = [line for failure in failures for line in format_failure(failure, page.style, page.calendar)]
     return _build_section("Failed Resource Actions", _build_items(texts))
 
 

@@ -42,27 +42,27 @@ __all__ = ["build_sections"]
 
 
 def build_sections(page: StatusReport) -> list[Element]:
-    """The content of the document: one element per section."""
+    """Return the content of the document: one element per section."""
     return [element for make in _SECTIONS if (element := make(page)) is not None]
 
 
 def _build_summary(page: StatusReport) -> Element | None:
     shows, cluster = page.screen.has_section, page.cluster
-    found = []
+    elements = []
     if shows("stack"):
-        found.append(Element("stack", {"type": get_unique_value(cluster, "cluster-infrastructure") or "unknown"}))
+        elements.append(Element("stack", {"type": get_unique_value(cluster, "cluster-infrastructure") or "unknown"}))
     if shows("dc") or has_no_dc(page):
-        found.append(_build_dc(page))
+        elements.append(_build_dc(page))
     if shows("times") and not page.quiet:
-        found += _build_times(page)
+        elements += _build_times(page)
     if shows("counts"):
         counts = page.counts
-        found.append(Element("nodes_configured", {"number": str(len(cluster.nodes))}))
+        elements.append(Element("nodes_configured", {"number": str(len(cluster.nodes))}))
         attributes = {"number": counts.instances, "disabled": counts.disabled, "blocked": counts.blocked}
-        found.append(Element("resources_configured", {name: str(value) for name, value in attributes.items()}))
+        elements.append(Element("resources_configured", {name: str(value) for name, value in attributes.items()}))
     if shows("options"):
-        found.append(_build_options(page))
-    return Element("summary", {}, tuple(found)) if found else None
+        elements.append(_build_options(page))
+    return Element("summary", {}, tuple(elements)) if elements else None
 
 
 def _build_dc(page: StatusReport) -> Element:
@@ -118,18 +118,18 @@ def _build_resources(page: StatusReport) -> Element | None:
     if not page.screen.has_section("resources"):
         return None
     shown = list_visible_resources(page.cluster, page.style)
-    found = (build_resource_element(resource, page.style) for resource in shown)
-    return Element("resources", {}, tuple(each for each in found if each is not None)) if shown else None
+    elements = (build_resource_element(resource, page.style) for resource in shown)
+    return Element("resources", {}, tuple(element for element in elements if element is not None)) if shown else None
 
 
 def _build_attributes(page: StatusReport) -> Element | None:
     if not page.screen.has_section("attributes"):
         return None
-    found = []
+    elements = []
     for node in list_attribute_nodes(page.cluster, page.style):
         below = tuple(_build_attribute(name, value, node) for name, value in list_visible_attributes(node, page.style))
-        found.append(Element("node", {"name": node.name}, below))
-    return Element("node_attributes", {}, tuple(found)) if found else None
+        elements.append(Element("node", {"name": node.name}, below))
+    return Element("node_attributes", {}, tuple(elements)) if elements else None
 
 
 def _build_attribute(name: str, value: str, node: Node) -> Element:
@@ -142,12 +142,12 @@ def _build_history(page: StatusReport) -> Element | None:
     shows = page.screen.has_section
     if not shows("operations") and not shows("failcounts"):
         return None
-    found = []
+    elements = []
     for node in list_history_nodes(page.cluster, page.style):
         below = tuple(_build_resource_histories(node, page))
         if below:
-            found.append(Element("node", {"name": node.name}, below))
-    return Element("node_history", {}, tuple(found)) if has_history(page.cluster, page.style) else None
+            elements.append(Element("node", {"name": node.name}, below))
+    return Element("node_history", {}, tuple(elements)) if has_history(page.cluster, page.style) else None
 
 
 def _build_resource_histories(node: Node, page: StatusReport) -> Iterator[Element]:
@@ -166,7 +166,7 @@ def _build_resource_histories(node: Node, page: StatusReport) -> Iterator[Elemen
             attributes["fail-count"] = str(counted.count)
             if counted.last > 0:
                 attributes["last-failure"] = page.calendar(counted.last)
-        below = tuple(_build_operation(*each, page) for each in listed)
+        below = tuple(_build_operation(*item, page) for item in listed)
         yield Element("resource_history", attributes, below)
 
 
@@ -190,7 +190,7 @@ def _build_operation(operation: HistoryEntry, entry: Element, page: StatusReport
 def _build_failures(page: StatusReport) -> Element | None:
     if not page.screen.has_section("failures"):
         return None
-    found = []
+    elements = []
     for failure in list_failures(page.cluster, page.style):
         operation = failure.operation
         key = {"op_key": operation.operation_key} if operation.operation_key else {"id": operation.id}
@@ -213,49 +213,49 @@ def _build_failures(page: StatusReport) -> Element | None:
             attributes |= {name: value for name, value in times if value is not None}
             task = operation.other.get(RECORDED_TASK, operation.operation)
             attributes |= {"interval": str(operation.interval_ms), "task": task}
-        found.append(Element("failure", attributes))
-    return Element("failures", {}, tuple(found)) if found else None
+        elements.append(Element("failure", attributes))
+    return Element("failures", {}, tuple(elements)) if elements else None
 
 
 def _get_exit_reason(failure: FailedOperation) -> str:
-    """The agent's reason for a failure. Like the real tool, it is escaped once more than XML requires."""
+    """Return the agent's reason for a failure. Like the real tool, it is escaped once more than XML requires."""
     reason = get_recorded_value(failure, "exit-reason")
     return "none" if reason is None else escape_like_pacemaker(reason)
 
 
 def _build_fencing(page: StatusReport) -> Element | None:
     shows = page.screen.has_section
-    if not any(shows(f"fencing-{what}") for what in ("failed", "pending", "succeeded")):
+    if not any(shows(f"fencing-{category}") for category in ("failed", "pending", "succeeded")):
         return None
-    found = build_fencing_elements(page.fencing)
-    told = page.launcher and not page.style.dialect.omits_empty_fencing_history
-    return Element("fence_history", {"status": "0"}, tuple(found)) if told or found else None
+    elements = build_fencing_elements(page.fencing)
+    included = page.launcher and not page.style.dialect.omits_empty_fencing_history
+    return Element("fence_history", {"status": "0"}, tuple(elements)) if included or elements else None
 
 
 def _build_tickets(page: StatusReport) -> Element | None:
     if not page.screen.has_section("tickets"):
         return None
-    found = []
+    elements = []
     for ticket in sort_tickets(page.cluster):
         status = "granted" if ticket.granted else "revoked"
         attributes = {"id": ticket.id, "status": status, "standby": format_boolean(ticket.standby)}
         granted = get_grant_time(ticket.attributes)
         if granted >= 0:
             attributes["last-granted"] = page.calendar(granted)
-        found.append(Element("ticket", attributes))
-    return Element("tickets", {}, tuple(found)) if found else None
+        elements.append(Element("ticket", attributes))
+    return Element("tickets", {}, tuple(elements)) if elements else None
 
 
 def _build_bans(page: StatusReport) -> Element | None:
     if not page.screen.has_section("bans"):
         return None
-    found = []
+    elements = []
     for ban in list_bans(page.cluster, page.style, page.screen.ban_prefix):
         promoted = format_boolean(ban.promoted)
         names = {"promoted-only": promoted, "master_only": promoted}
         attributes = {"id": ban.id, "resource": ban.resource, "node": ban.node.name, "weight": str(ban.score), **names}
-        found.append(Element("ban", attributes))
-    return Element("bans", {}, tuple(found)) if found else None
+        elements.append(Element("ban", attributes))
+    return Element("bans", {}, tuple(elements)) if elements else None
 
 
 _SECTIONS: tuple[Callable[[StatusReport], Element | None], ...] = (

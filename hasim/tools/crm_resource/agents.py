@@ -1,4 +1,4 @@
-"""The commands of crm_resource that list resource agents (`hasim.tools.crmsh.agents` has their meta-data)."""
+"""The commands of crm_resource that list resource agents (`hasim.tools.crmsh.agents` has their metadata)."""
 
 from __future__ import annotations
 
@@ -35,8 +35,10 @@ def list_agents(run: Invocation) -> int:
     prefix = f"{standard}:{provider}:" if provider else f"{standard}:"
     names = [name for name in list_agent_names() if name.startswith(prefix)]
     if not names or (colon and not provider):
-        what = f"standard '{standard}'" + (f" and provider '{provider}'" if colon else "")
-        raise ToolError(f"crm_resource: No agents found for {what}\nError performing operation: Error occurred", 1)
+        description = f"standard '{standard}'" + (f" and provider '{provider}'" if colon else "")
+        raise ToolError(
+            f"crm_resource: No agents found for {description}\nError performing operation: Error occurred", 1
+        )
     attributes = {"standard": standard} | ({"provider": provider} if provider else {})
     return _print_list(run, sorted({name.split(":")[-1] for name in names}), "agents", attributes, "agent")
 
@@ -53,7 +55,7 @@ def list_alternatives(run: Invocation) -> int:
 
 
 def show_metadata(run: Invocation) -> int:
-    """--show-metadata: fails for an unknown agent and is refused for a known one, whose texts are not included here."""
+    """--show-metadata: fail for an unknown agent; known agents are unsupported, as their metadata is not bundled."""
     specification = run.parsed.get("show-metadata")
     standard, _, rest = specification.partition(":")
     provider, _, type_ = rest.partition(":") if standard == "ocf" else ("", "", rest)

@@ -28,7 +28,7 @@ class _ReplyCounter:
     """Whether the controller's greeting is still to come, which 1.1 counts as a reply."""
 
     def poll(self) -> None:
-        """Take the replies that have arrived, without waiting."""
+        """Consume the replies that have arrived, without waiting."""
         for _ in range(self.run.context.cluster.replies()):
             self.outstanding -= 1
             self._print()
@@ -88,7 +88,7 @@ def refresh(run: Invocation) -> int:
 
 
 def _list_primitives(run: Invocation) -> list[Primitive]:
-    """The primitives to clean: those in the outermost resource around the named one, with --force only in that one."""
+    """List the primitives under the named resource's top-level ancestor or, with --force, under the resource."""
     resource = run.require_resource()
     if not run.force:
         resource = resource.top
@@ -105,7 +105,7 @@ def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> i
 
 
 def _select_nodes(part: Resource, run: Invocation) -> list[Node]:
-    """The online nodes on which to clean a resource: those with a history of it, else those where it may run."""
+    """Return the online nodes on which to clean a resource: those with a history of it, else those where it may run."""
     read = dict.fromkeys(history.node for history in run.cluster.histories if history.resource is part)
     known = [node for node in read if node in part.known_on] or list(part.scores) or run.cluster.nodes
     return [node for node in sort_in_hash_order(known, lambda node: node.id, as_list=True) if node.online]

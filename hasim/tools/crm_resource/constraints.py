@@ -24,12 +24,12 @@ def show_constraints(run: Invocation, *, recursive: bool) -> int:
         unpack_colocation(run.cluster, element)
     if not run.force:
         resource = resource.top
-    sections, found = [("Locations:", _build_location_entries(resource))], list(_build_location_elements(resource))
+    sections, elements = [("Locations:", _build_location_entries(resource))], list(_build_location_elements(resource))
     for dependents in (True, False):
         walk = _ColocationWalker(run, recursive, dependents)
         sections.append((walk.format_heading(resource) + ":", walk.build_entries(resource)))
-        found += _ColocationWalker(run, recursive, dependents).build_elements(resource)
-    run.parsed.content.append(Element("constraints", {}, tuple(found)))
+        elements += _ColocationWalker(run, recursive, dependents).build_elements(resource)
+    run.parsed.content.append(Element("constraints", {}, tuple(elements)))
     for heading, entries in sections:
         if entries:
             run.out(heading)
@@ -46,7 +46,7 @@ class _ColocationWalker:
         self.seen: set[Resource] = set()
 
     def format_heading(self, resource: Resource) -> str:
-        """The line above the resources that are found for `resource`."""
+        """Return the line above the resources that are found for `resource`."""
         return (
             f"Resources colocated with {resource.id}"
             if self.dependents
@@ -54,12 +54,15 @@ class _ColocationWalker:
         )
 
     def build_entries(self, resource: Resource) -> list[ListEntry]:
-        """The resources at the other end of a resource's colocations."""
+        """Return the resources at the other end of a resource's colocations."""
         self.seen.add(resource)
-        return [self._build_entry(each) for each in (resource.with_this if self.dependents else resource.this_with)]
+        return [
+            self._build_entry(colocation)
+            for colocation in (resource.with_this if self.dependents else resource.this_with)
+        ]
 
     def build_elements(self, resource: Resource) -> Iterator[Element]:
-        """The same for XML output, which is a flat list."""
+        """Build the flat list of XML elements for a resource's colocations."""
         self.seen.add(resource)
         for colocation in resource.with_this if self.dependents else resource.this_with:
             other = colocation.dependent if self.dependents else colocation.primary
@@ -89,9 +92,10 @@ def _build_location_entries(resource: Resource) -> list[ListEntry]:
     scored = ((location, entry) for location in resource.locations for entry in reversed(location.entries))
     return [
         ListEntry(
-            f"Node {entry.node.name} (score={format_score(entry.score)}, id={entry.rule or each.id}, rsc={resource.id})"
+            f"Node {entry.node.name} (score={format_score(entry.score)}, "
+            f"id={entry.rule or location.id}, rsc={resource.id})"
         )
-        for each, entry in scored
+        for location, entry in scored
     ]
 
 

@@ -35,11 +35,11 @@ def show_digests(run: Invocation) -> int:
     operation = _find_recorded_operation(run, resource, node)
     task, interval = (operation.operation, operation.interval_ms) if operation is not None else ("start", 0)
     everything = _collect_parameters(resource, node, task, interval, given)
-    found = [("all", "all", everything), ("nonprivate", "non-private", _filter_public(everything, operation))]
+    digests = [("all", "all", everything), ("nonprivate", "non-private", _filter_public(everything, operation))]
     if operation is not None and "op-restart-digest" in operation.other:
-        found.append(("nonreloadable", "non-reloadable", _filter_nonreloadable(everything, operation)))
+        digests.append(("nonreloadable", "non-reloadable", _filter_nonreloadable(everything, operation)))
     elements = []
-    for kind, words, values in found:
+    for kind, words, values in digests:
         digest = parameter_digest(values, recurring=interval > 0)
         run.out(f"{digest} ({words} parameters)")
         elements.append(Element("digest", {"type": kind, "hash": digest}, (Element("parameters", values),)))
@@ -49,12 +49,16 @@ def show_digests(run: Invocation) -> int:
 
 
 def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -> HistoryEntry | None:
-    """The recorded operation to compare with: preferably one that started the resource, then one with a restart digest.
+    """Find the recorded operation to compare with, preferring a start, then one with a restart digest.
 
     Otherwise it is the newest. An instance of an anonymous clone has none, as its history has another name.
     """
-    histories = (each for state in run.cib.status.all("node_state") if state.id == node.id for each in state.walk())
-    history = next((each for each in histories if each.tag == "lrm_resource" and each.id == resource.id), None)
+    histories = (
+        element for state in run.cib.status.all("node_state") if state.id == node.id for element in state.walk()
+    )
+    history = next(
+        (history for history in histories if history.tag == "lrm_resource" and history.id == resource.id), None
+    )
     best: HistoryEntry | None = None
     for entry in history.all("lrm_rsc_op") if history is not None else ():
         operation = read_entry(entry)
@@ -66,7 +70,7 @@ def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -
 def _is_better(operation: HistoryEntry, best: HistoryEntry) -> bool:
     if _get_effective_task(best) != _get_effective_task(operation):
         return _get_effective_task(operation)
-    reloads = ["op-restart-digest" in each.other for each in (best, operation)]
+    reloads = ["op-restart-digest" in candidate.other for candidate in (best, operation)]
     if reloads[0] and not reloads[1]:
         return False
     return compare_age(operation, best, same_node=True) > 0
@@ -79,15 +83,15 @@ def _get_effective_task(operation: HistoryEntry) -> bool:
 def _collect_parameters(
     resource: Primitive, node: Node, task: str, interval: int, given: dict[str, str]
 ) -> dict[str, str]:
-    """The parameters: given ones override the resource's, these the operation's; recurring ones have a timeout."""
+    """Merge operation, resource and command-line parameters, in rising priority; recurring operations add a timeout."""
     values = dict(given)
-    own = parameters(resource, node)
+    resource_parameters = parameters(resource, node)
     more: dict[str, str] = {}
     element = find_operation(resource, task, interval)
     if element is not None:
         context = resource.cluster.rules.for_agent(resource.agent, (task, interval), node.attributes)
         unpack_nvpairs(element, "instance_attributes", context, into=more)
-    for table in (own, more):
+    for table in (resource_parameters, more):
         for name, value in sort_in_hash_order(table.items(), lambda pair: pair[0]):
             values.setdefault(name, value)
     configured = parse_duration(operation_options(resource, task, interval).get("timeout"))
@@ -97,12 +101,12 @@ def _collect_parameters(
 
 
 def _filter_public(values: dict[str, str], operation: HistoryEntry | None) -> dict[str, str]:
-    """The parameters without private ones, which the history names; without a history they are known by name."""
+    """Return the parameters without private ones, which the history names; without a history they are known by name."""
     private = _PRIVATE if operation is None else tuple((operation.other.get("op-secure-params") or "").split())
     return {name: text for name, text in values.items() if name not in (*private, "CRM_meta_timeout")}
 
 
 def _filter_nonreloadable(values: dict[str, str], operation: HistoryEntry) -> dict[str, str]:
-    """The parameters whose change requires a restart."""
+    """Return the parameters whose change requires a restart."""
     listed = operation.other.get("op-force-restart")
     return values if listed is None else {name: text for name, text in values.items() if name in listed.split()}

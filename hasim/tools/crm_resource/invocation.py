@@ -1,4 +1,4 @@
-"""What the commands of crm_resource share: the parsed command line, the CIB, the working set, and errors."""
+"""State shared by the crm_resource commands: the parsed command line, the CIB and the working set."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ class ToolError(Exception):
         self.status = status
 
 
-def make_not_found_error(what: str, name: str, dialect: Dialect) -> ToolError:
-    """The error for an unknown resource or node; `what` is "Resource" or "Node"."""
+def make_not_found_error(noun: str, name: str, dialect: Dialect) -> ToolError:
+    """Create the error for an unknown "Resource" or "Node"."""
     if dialect.has_early_messages:
-        if what == "Node":
+        if noun == "Node":
             return ToolError(f"Error performing operation: node '{name}' is unknown", 6)
         return ToolError(f"Resource {name} not found\nError performing operation: No such device or address", 6)
-    return ToolError(f"crm_resource: {what} '{name}' not found\nError performing operation: No such object", NO_OBJECT)
+    return ToolError(f"crm_resource: {noun} '{name}' not found\nError performing operation: No such object", NO_OBJECT)
 
 
 @dataclass
@@ -52,7 +52,7 @@ class Invocation:
 
     @property
     def dialect(self) -> Dialect:
-        """The generation whose messages are printed."""
+        """The dialect whose messages are printed."""
         return self.context.dialect
 
     @property
@@ -94,30 +94,30 @@ class Invocation:
         self.context.err(line + "\n")
 
     def require_resource(self) -> Resource:
-        """The resource named with -r. Raises ToolError if it is missing or unknown."""
+        """Return the resource named with -r. Raises ToolError if it is missing or unknown."""
         if not self.resource_id:
             raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)
         return self.find(self.resource_id)
 
     def find(self, name: str) -> Resource:
-        """A resource by id or by its name in histories; for the child of an anonymous clone, its first instance."""
+        """Find a resource by id or history name; the child of an anonymous clone resolves to its first instance."""
         parts = (part for top in self.cluster.resources for part in top.walk())
-        found = self.cluster.resource(name) or next(
+        resource = self.cluster.resource(name) or next(
             (part for part in parts if part.configured_id == name and not part.unique), None
         )
-        if found is None:
+        if resource is None:
             raise make_not_found_error("Resource", name, self.dialect)
-        return found
+        return resource
 
     def get_node(self) -> Node | None:
-        """The node named with -N; None without that option. Raises ToolError for an unknown node."""
+        """Return the node named with -N; None without that option. Raises ToolError for an unknown node."""
         name = self.parsed.get("node")
         if not name:
             return None
-        found = self.cluster.node(name)
-        if found is None:
+        node = self.cluster.node(name)
+        if node is None:
             raise make_not_found_error("Node", name, self.dialect)
-        return found
+        return node
 
     def store(self, cib: Cib) -> None:
         """Store a changed CIB under this program's name."""
@@ -125,14 +125,14 @@ class Invocation:
 
 
 def list_active_nodes(resource: Resource) -> list[Node]:
-    """The nodes where a resource is active; if it needs no fencing only the clean online ones, if there are any."""
+    """List the nodes where a resource is active, preferring clean online ones if it does not require fencing."""
     nodes = resource.current_nodes
     clean = [node for node in nodes if node.online and not node.unclean]
     return nodes if resource.needs_fencing or not clean else clean
 
 
 def list_promoted_instances(resource: Resource) -> list[Resource]:
-    """The promoted instances of a promotable clone."""
+    """Return the promoted instances of a promotable clone."""
     if not isinstance(resource, Clone) or not resource.promotable:
         return []
     return [child for child in resource.children if child.current_role is Role.PROMOTED]

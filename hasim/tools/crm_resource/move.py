@@ -70,16 +70,18 @@ def clear(run: Invocation) -> int:
     resource_id = _get_base_id(_require_movable(run)) if run.resource_id else ""
     node = run.get_node()
     if "expired" in run.parsed:
-        gone = _find_expired(run, resource_id, node)
+        removed = _find_expired(run, resource_id, node)
     elif node is not None:
-        gone = _find_bans(run.cib, resource_id, node.name)
-        gone += _find_preferences(run.cib, resource_id, node.name, force=run.force)
+        removed = _find_bans(run.cib, resource_id, node.name)
+        removed += _find_preferences(run.cib, resource_id, node.name, force=run.force)
     else:
-        gone = [each for node in run.cluster.nodes for each in _find_bans(run.cib, resource_id, node.name)]
-        gone += _find_preferences(run.cib, resource_id, None, force=True)
-    _remove(run, gone)
+        removed = [
+            constraint for node in run.cluster.nodes for constraint in _find_bans(run.cib, resource_id, node.name)
+        ]
+        removed += _find_preferences(run.cib, resource_id, None, force=True)
+    _remove(run, removed)
     if not run.dialect.has_early_messages and not run.quiet:
-        for constraint in sorted(gone, key=lambda each: each.id):
+        for constraint in sorted(removed, key=lambda constraint: constraint.id):
             run.out(f"Removing constraint: {constraint.id}")
     return 0
 
@@ -91,12 +93,12 @@ def ban_silently(run: Invocation, name: str, node: Node) -> None:
 
 def clear_silently(run: Invocation, name: str, node: Node) -> None:
     """Remove the tool's constraints that tie a resource to a node or ban it from there, without any output."""
-    gone = _find_bans(run.cib, name, node.name)
-    _remove(run, gone + _find_preferences(run.cib, name, node.name, force=run.force))
+    removed = _find_bans(run.cib, name, node.name)
+    _remove(run, removed + _find_preferences(run.cib, name, node.name, force=run.force))
 
 
 def _require_movable(run: Invocation) -> Resource:
-    """The named resource. Raises ToolError for a numbered instance of a clone."""
+    """Return the named resource. Raises ToolError for a numbered instance of a clone."""
     resource = run.require_resource()
     if resource.instance is not None and run.resource_id != resource.configured_id:
         raise ToolError(
@@ -129,7 +131,7 @@ def _resolve_promoted_scope(run: Invocation, resource: Resource) -> tuple[bool, 
 
 
 def _find_current_node(resource: Resource, promoted: bool) -> tuple[Node | None, int]:
-    """The node where a resource is active (with `promoted`, promoted), None if there are several; and their number."""
+    """Return the node where a resource is active (or promoted), None if there are several, and the node count."""
     instances = list_promoted_instances(resource)
     if instances or promoted:
         return (instances[-1].current_node if len(instances) == 1 else None), len(instances)
@@ -162,7 +164,7 @@ def _make_move_error(run: Invocation, resource: Resource, active: int, promoted:
 
 
 def _get_base_id(resource: Resource) -> str:
-    """The id for constraints, which has no instance number."""
+    """Return the id for constraints, which has no instance number."""
     return resource.configured_id
 
 
@@ -215,7 +217,7 @@ def _add(run: Invocation, constraint: Element) -> None:
 
 def _merge_element(cib: Cib, constraint: Element) -> Cib:
     section = cib.constraints
-    present = next((each for each in section.children if each.id == constraint.id), None)
+    present = next((child for child in section.children if child.id == constraint.id), None)
     if present is None:
         return cib.with_section(section.with_child(constraint))
     merged = present.with_attributes(dict(constraint.attributes))
@@ -226,13 +228,19 @@ def _merge_element(cib: Cib, constraint: Element) -> Cib:
 
 
 def _find_bans(cib: Cib, resource_id: str, node: str) -> list[Element]:
-    return [each for each in cib.constraints.all("rsc_location") if each.id == f"cli-ban-{resource_id}-on-{node}"]
+    return [
+        constraint
+        for constraint in cib.constraints.all("rsc_location")
+        if constraint.id == f"cli-ban-{resource_id}-on-{node}"
+    ]
 
 
 def _find_preferences(cib: Cib, resource_id: str, node: str | None, *, force: bool) -> list[Element]:
-    """The constraint of --move for a resource; with a node only if it prefers that one, unless `force` is set."""
-    found = [each for each in cib.constraints.all("rsc_location") if each.id == f"cli-prefer-{resource_id}"]
-    return [each for each in found if node is None or force or _is_preference_for(each, node)]
+    """Find the --move constraint of a resource; unless `force` is set, it must prefer the given node."""
+    constraints = [
+        constraint for constraint in cib.constraints.all("rsc_location") if constraint.id == f"cli-prefer-{resource_id}"
+    ]
+    return [constraint for constraint in constraints if node is None or force or _is_preference_for(constraint, node)]
 
 
 def _is_preference_for(constraint: Element, node: str) -> bool:
@@ -243,30 +251,30 @@ def _is_preference_for(constraint: Element, node: str) -> bool:
 
 def _find_expired(run: Invocation, resource_id: str, node: Node | None) -> list[Element]:
     return [
-        each
-        for each in run.cib.constraints.all("rsc_location")
-        if each.id.startswith(("cli-ban-", "cli-prefer-"))
-        and (not resource_id or each.get("rsc") == resource_id)
-        and (node is None or _is_preference_for(each, node.name))
-        and _is_past(each, run)
+        constraint
+        for constraint in run.cib.constraints.all("rsc_location")
+        if constraint.id.startswith(("cli-ban-", "cli-prefer-"))
+        and (not resource_id or constraint.get("rsc") == resource_id)
+        and (node is None or _is_preference_for(constraint, node.name))
+        and _is_past(constraint, run)
     ]
 
 
 def _is_past(constraint: Element, run: Invocation) -> bool:
-    ends = [parse_date(each.get("end")) for each in constraint.walk() if each.tag == "date_expression"]
+    ends = [parse_date(element.get("end")) for element in constraint.walk() if element.tag == "date_expression"]
     return any(end is not None and end.timestamp() < run.context.now for end in ends)
 
 
-def _remove(run: Invocation, gone: list[Element]) -> None:
+def _remove(run: Invocation, removed: list[Element]) -> None:
     """Delete constraints, each in a separate change of the CIB."""
-    for constraint in gone:
+    for constraint in removed:
         present = run.cib.by_id(constraint.id)
         if present is not None:
             run.store(run.cib.edit(present, None))
 
 
 def _compute_expiry(run: Invocation) -> str:
-    """The date at which the lifetime given by --lifetime ends, which is also printed; empty without a lifetime."""
+    """Compute and print the expiry date from --lifetime; return an empty string without that option."""
     text = run.parsed.get("lifetime")
     if not text:
         return ""

@@ -16,7 +16,7 @@ _INVALID = 78
 
 
 def _get_set_tag(run: Invocation) -> str:
-    """The tag of the attribute set: for the last of --meta and --utilization, by default instance attributes."""
+    """Return the tag of the attribute set: for the last of --meta and --utilization, by default instance attributes."""
     kinds = {"meta": "meta_attributes", "utilization": "utilization"}
     return next((kinds[name] for name, _ in reversed(run.parsed.given) if name in kinds), "instance_attributes")
 
@@ -33,9 +33,9 @@ def get_parameter(run: Invocation) -> int:
     return 0
 
 
-def _print_value(run: Invocation, what: str, name: str, value: str) -> None:
+def _print_value(run: Invocation, label: str, name: str, value: str) -> None:
     item = Element("item", {"name": name}, (), value)
-    run.parsed.content.append(Element("list", {"name": what, "count": "1"}, (item,)))
+    run.parsed.content.append(Element("list", {"name": label, "count": "1"}, (item,)))
 
 
 def _get_value(run: Invocation, resource: Resource, name: str) -> str | None:
@@ -46,14 +46,14 @@ def _get_value(run: Invocation, resource: Resource, name: str) -> str | None:
         return resource.meta.get(name)
     leaf = next(resource.leaves(), None)
     if tag == "utilization":
-        found = find_pairs(resource.element, tag, name)
-        return found[0].value if found else None
+        pairs = find_pairs(resource.element, tag, name)
+        return pairs[0].value if pairs else None
     if leaf is None:
         return None
     if isinstance(resource, Primitive):
         return parameters(resource).get(name)
-    found = find_pairs(resource.element, tag, name)
-    return found[0].value if found else None
+    pairs = find_pairs(resource.element, tag, name)
+    return pairs[0].value if pairs else None
 
 
 def _find_owner(cib: Cib, resource: Resource) -> Element:
@@ -64,7 +64,7 @@ def _find_owner(cib: Cib, resource: Resource) -> Element:
 
 
 def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str) -> list[Resource]:
-    """The resources whose attribute is changed, which may differ from the named one.
+    """Return the resources whose attribute is changed, which may differ from the named one.
 
     For a clone's child without the attribute it is the clone; for a clone, the child if that has the meta-attribute.
     For a group, members that have the meta-attribute are included. With --force it is only the named resource.
@@ -73,8 +73,8 @@ def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str)
         return [resource]
     tag = _get_set_tag(run)
 
-    def has(each: Resource) -> bool:
-        return bool(find_pairs(_find_owner(run.cib, each), tag, name, deep=False))
+    def has(candidate: Resource) -> bool:
+        return bool(find_pairs(_find_owner(run.cib, candidate), tag, name, deep=False))
 
     parent = resource.parent
     if isinstance(parent, Clone) and tag in _get_inherited_tags(doing) and not has(resource):
@@ -83,12 +83,16 @@ def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str)
     if isinstance(resource, Clone) and tag == "meta_attributes" and isinstance(resource.children[0], Primitive):
         child = resource.children[0]
         if has(child):
-            what = f"A value for '{name}' already exists in child '{child.configured_id}'"
-            run.info(f"{what}, performing {doing} on that instead of '{run.resource_id}'")
+            note = f"A value for '{name}' already exists in child '{child.configured_id}'"
+            run.info(f"{note}, performing {doing} on that instead of '{run.resource_id}'")
             return [child]
     if isinstance(resource, Group) and tag == "meta_attributes":
         members = [child for child in resource.children if has(child)]
-        pairs = [found for each in (*members, resource) for found in find_pairs(_find_owner(run.cib, each), tag, name)]
+        pairs = [
+            match
+            for candidate in (*members, resource)
+            for match in find_pairs(_find_owner(run.cib, candidate), tag, name)
+        ]
         if len(pairs) > 1:
             _make_ambiguity_error(run, pairs, name)
         return [*members, resource]
@@ -96,7 +100,7 @@ def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str)
 
 
 def _get_inherited_tags(doing: str) -> tuple[str, ...]:
-    """The kinds of attributes that are changed in the clone instead of its child, by an update or a deletion."""
+    """Return the kinds of attributes that are changed in the clone instead of its child, by an update or a deletion."""
     return ("meta_attributes", "utilization") if doing == "update" else ("meta_attributes",)
 
 
@@ -105,11 +109,11 @@ def _reject_meta_name_clash(run: Invocation, resource: Resource, name: str) -> N
     if _get_set_tag(run) != "instance_attributes" or run.force:
         return
     only = {"set_id": run.parsed.get("set-name"), "pair_id": run.parsed.get("nvpair")}
-    found = find_pairs(_find_owner(run.cib, resource.top), "meta_attributes", name, deep=True, **only)
-    if found:
-        id, own = found[0].pair.id, resource.top.configured_id
+    match = find_pairs(_find_owner(run.cib, resource.top), "meta_attributes", name, deep=True, **only)
+    if match:
+        id, top_id = match[0].pair.id, resource.top.configured_id
         run.warn(
-            f"WARNING: There is already a meta attribute for '{own}' called '{name}' (id={id})\n"
+            f"WARNING: There is already a meta attribute for '{top_id}' called '{name}' (id={id})\n"
             f"         Delete '{id}' first or use the force option to override"
         )
         raise ToolError("crm_resource: Error performing operation: Multiple items match request", 109)
@@ -128,26 +132,26 @@ def set_parameter(run: Invocation) -> int:
 
 
 def _validate(cib: Cib) -> Cib:
-    """The CIB, if it is valid. Raises ToolError otherwise."""
+    """Return the CIB, if it is valid. Raises ToolError otherwise."""
     if find_schema_violations(cib):
         raise ToolError("crm_resource: Error performing operation: Invalid configuration", _INVALID)
     return cib
 
 
 def _set_one(run: Invocation, cib: Cib, target: Resource, name: str, value: str) -> Cib:
-    tag, own = _get_set_tag(run), target.configured_id
+    tag, resource_id = _get_set_tag(run), target.configured_id
     holder = _find_owner(cib, target)
     given_set, given_pair = run.parsed.get("set-name"), run.parsed.get("nvpair")
     present = _find_pairs(run, target, name)
     if present:
-        found = present[0]
-        cib = _validate(cib.edit(found.pair, found.pair.with_attributes({"value": value})))
-        _print_set(run, own, found.pair.id, given_set, name, value)
+        match = present[0]
+        cib = _validate(cib.edit(match.pair, match.pair.with_attributes({"value": value})))
+        _print_set(run, resource_id, match.pair.id, given_set, name, value)
         return cib
-    set_id = given_set or f"{own}-{tag}"
+    set_id = given_set or f"{resource_id}-{tag}"
     cib, pair_id = set_pair(cib, holder, tag, name, value, set_id=set_id, pair_id=given_pair or f"{set_id}-{name}")
     _validate(cib)
-    _print_set(run, own, pair_id, set_id, name, value)
+    _print_set(run, resource_id, pair_id, set_id, name, value)
     return cib
 
 
@@ -161,7 +165,7 @@ def _print_set(run: Invocation, resource: str, pair: str, set_id: str, name: str
 
 
 def delete_parameter(run: Invocation) -> int:
-    """--delete-parameter: delete a parameter or meta-attribute; it is no error if it is not set."""
+    """--delete-parameter: delete a parameter or meta-attribute; it is not an error if it is not set."""
     name, resource = run.parsed.get("delete-parameter"), run.require_resource()
     for target in _resolve_targets(run, resource, "delete", name):
         present = _find_pairs(run, target, name)
@@ -175,16 +179,16 @@ def delete_parameter(run: Invocation) -> int:
 
 
 def _find_pairs(run: Invocation, target: Resource, name: str) -> list[NvpairMatch]:
-    """The matching pairs of a resource. If its parent also has one of that name, all are printed as ambiguous."""
+    """Find the matching pairs of a resource, and report them as ambiguous if its parent has the same name."""
     set_id, pair_id, tag = run.parsed.get("set-name"), run.parsed.get("nvpair"), _get_set_tag(run)
 
-    def pairs(each: Resource) -> list[NvpairMatch]:
-        return find_pairs(_find_owner(run.cib, each), tag, name, set_id=set_id, pair_id=pair_id)
+    def pairs(candidate: Resource) -> list[NvpairMatch]:
+        return find_pairs(_find_owner(run.cib, candidate), tag, name, set_id=set_id, pair_id=pair_id)
 
     present = pairs(target)
     inherited = pairs(target.parent) if target.parent is not None else []
-    told = isinstance(run.require_resource(), Group) and tag == "meta_attributes"
-    if present and len(present + inherited) > 1 and not told:
+    report_duplicates = isinstance(run.require_resource(), Group) and tag == "meta_attributes"
+    if present and len(present + inherited) > 1 and not report_duplicates:
         _make_ambiguity_error(run, present + inherited, name)
     if len(present) > 1:
         raise ToolError("crm_resource: Error performing operation: Multiple items match request", 109)
@@ -194,8 +198,8 @@ def _find_pairs(run: Invocation, target: Resource, name: str) -> list[NvpairMatc
 def _make_ambiguity_error(run: Invocation, present: list[NvpairMatch], name: str) -> None:
     if not run.quiet:
         run.out(f"Multiple attributes match name={name}")
-        for found in present:
-            run.out(f"  Value: {found.value} \t(id={found.pair.id})")
+        for match in present:
+            run.out(f"  Value: {match.value} \t(id={match.pair.id})")
     run.out("")
 
 

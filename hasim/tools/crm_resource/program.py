@@ -190,6 +190,6 @@ def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> 
 
 
 def find_active_nodes(cib: Cib, resource_id: str, now: int, dialect: Dialect = Dialect.V2_1) -> list[str]:
-    """The names of the nodes where a resource is active; empty also for an unknown resource."""
+    """Return the names of the nodes where a resource is active; empty also for an unknown resource."""
     resource = unpack_working_set(cib, now, dialect).resource(resource_id)
     return [node.name for node in list_active_nodes(resource)] if resource is not None else []

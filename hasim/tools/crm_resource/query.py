@@ -24,8 +24,8 @@ __all__ = ["list_locations", "list_operations", "list_raw", "list_resources", "l
 def list_resources(run: Invocation) -> int:
     """--list: print all resources with their states, without the names of nodes."""
     style = DisplayOptions(run.dialect, inactive=True, node_names=False)
-    shown = (build_resource_element(each, style) for each in list_visible_resources(run.cluster, style))
-    run.parsed.content.append(Element("resources", {}, tuple(each for each in shown if each is not None)))
+    shown = (build_resource_element(resource, style) for resource in list_visible_resources(run.cluster, style))
+    run.parsed.content.append(Element("resources", {}, tuple(resource for resource in shown if resource is not None)))
     lines = render_entries(build_resource_entries(run.cluster, style), run.dialect)
     if not run.dialect.has_plain_lists:
         run.out("Full List of Resources:")
@@ -48,7 +48,7 @@ def list_raw(run: Invocation) -> int:
 
 
 def list_locations(resource: Resource) -> list[tuple[Node, Role]]:
-    """The nodes and roles in which a resource is active, in the order of --locate (a clone's last instance first)."""
+    """List the (node, role) pairs of a resource in the order of --locate: a clone's last instance first."""
     top = resource.top
     if isinstance(resource, Clone):
         instances: list[Resource] = resource.children
@@ -56,7 +56,7 @@ def list_locations(resource: Resource) -> list[tuple[Node, Role]]:
         instances = [_is_same_resource(instance, resource) for instance in top.children]
     else:
         return [(node, resource.current_role) for node in reversed(resource.current_nodes)]
-    return [(node, each.current_role) for each in reversed(instances) for node in each.current_nodes]
+    return [(node, instance.current_role) for instance in reversed(instances) for node in instance.current_nodes]
 
 
 def _is_same_resource(instance: Resource, resource: Resource) -> Resource:
@@ -89,23 +89,23 @@ def locate(run: Invocation) -> int:
 def list_operations(run: Invocation) -> int:
     """--list-operations (since the last start) and --list-all-operations: print the operation history by node."""
     wanted, everything = run.get_node(), "list-all-operations" in run.parsed
-    found: list[Element] = []
+    elements: list[Element] = []
     for state in run.cib.status.all("node_state"):
         node, lists = run.cluster.node(state.id), state.find("lrm", "lrm_resources")
         if node is None or lists is None or wanted not in (None, node):
             continue
         if node.online or run.cluster.options.fencing_enabled:
             for history in lists.all("lrm_resource"):
-                found += _list_history(run, node, history, everything)
-    if found:
-        run.parsed.content.append(Element("operations", {}, tuple(found)))
+                elements += _list_history(run, node, history, everything)
+    if elements:
+        run.parsed.content.append(Element("operations", {}, tuple(elements)))
     return 0
 
 
 def _list_history(run: Invocation, node: Node, history: Element, everything: bool) -> Iterator[Element]:
     resource = next((leaf for leaf in run.cluster.leaves() if history.id in (leaf.id, leaf.history_name)), None)
     if resource is not None and run.resource_id in ("", history.id):
-        operations = sort_by_age([read_entry(each) for each in history.all("lrm_rsc_op")])
+        operations = sort_by_age([read_entry(operation) for operation in history.all("lrm_rsc_op")])
         start, stop = (-1, -1) if everything else find_active_range(operations)
         for operation in operations[max(start, 0) :] if start >= stop else []:
             _format_operation(run, resource, node, operation)
@@ -171,19 +171,19 @@ def show_why(run: Invocation) -> int:
     if run.resource_id:
         _show_why_one(run, run.require_resource(), node)
         return 0
-    found = []
+    elements = []
     if node is not None:
         for leaf in (leaf for resource in node.running for leaf in resource.leaves()):
             run.out(f"Resource {leaf.id} is running on host {node.name}")
             attributes = {"id": leaf.id, "running": "true", "host": node.name}
-            found.append(Element("resource", attributes, (_print_reasons(run, leaf),)))
+            elements.append(Element("resource", attributes, (_print_reasons(run, leaf),)))
     else:
         for resource in run.cluster.resources:
             active = bool(list_active_nodes(resource))
             run.out(f"Resource {resource.id} is {'running' if active else 'not running'}")
             attributes = {"id": resource.id, "running": format_boolean(active)}
-            found.append(Element("resource", attributes, (_print_reasons(run, resource),)))
-    run.parsed.content.append(Element("reason", {}, (Element("resources", {}, tuple(found)),)))
+            elements.append(Element("resource", attributes, (_print_reasons(run, resource),)))
+    run.parsed.content.append(Element("reason", {}, (Element("resources", {}, tuple(elements)),)))
     return 0
 
 

@@ -18,7 +18,7 @@ from hasim.tools.working_set import unpack_working_set
 __all__ = ["restart"]
 
 _LOOK, _SLACK = 2, 5
-"""Seconds between two looks at the state of the resources, and seconds added to the longest stop timeout."""
+"""The polling interval, and the margin added to the longest stop timeout, in seconds."""
 _STOP_TIMEOUT = 20_000
 
 
@@ -39,7 +39,7 @@ def restart(run: Invocation) -> int:
     else:
         say, undo = True, _stop(run, resource)
     planned = _predict_active(run, node)
-    affected = [one for one in before if one not in planned]
+    affected = [resource_id for resource_id in before if resource_id not in planned]
     _announce(run, "stop", affected, say)
     left = _poll_until_empty(
         run, affected, lambda cluster: [x for x in _list_active(cluster.resources, node) if x not in planned]
@@ -48,7 +48,7 @@ def restart(run: Invocation) -> int:
         _give_up(run, "shutdown", resource, left, undo)
     undo()
     now = _list_active(_query_active(run).resources, node)
-    missing = [one for one in before if one not in now]
+    missing = [resource_id for resource_id in before if resource_id not in now]
     _announce(run, "start again", missing, say)
     left = _poll_until_empty(
         run, missing, lambda cluster: [x for x in before if x not in _list_active(cluster.resources, None)]
@@ -59,7 +59,7 @@ def restart(run: Invocation) -> int:
 
 
 def _require_running(run: Invocation) -> tuple[Resource, Node | None]:
-    """The named resource and node. Raises ToolError if the resource does not run (on that node)."""
+    """Return the named resource and node. Raises ToolError if the resource does not run (on that node)."""
     resource, node = run.require_resource(), run.get_node()
     if node is not None and isinstance(resource.top, Clone) and node not in resource.active_on:
         same = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
@@ -73,14 +73,14 @@ def _require_running(run: Invocation) -> tuple[Resource, Node | None]:
 
 
 def _list_active(resources: Sequence[Resource], node: Node | None) -> list[str]:
-    """The ids of active resources (on one node) in the order of the CIB: members of groups, clones as a whole."""
-    found: list[str] = []
-    for one in resources:
-        if isinstance(one, Group):
-            found += _list_active(one.children, node)
-        elif one.is_active() if node is None else node.name in [place.name for place in one.active_on]:
-            found.append(one.id)
-    return found
+    """List the ids of active resources in CIB order, with groups expanded to their members but clones not."""
+    active: list[str] = []
+    for resource in resources:
+        if isinstance(resource, Group):
+            active += _list_active(resource.children, node)
+        elif resource.is_active() if node is None else node.name in [place.name for place in resource.active_on]:
+            active.append(resource.id)
+    return active
 
 
 def _query_active(run: Invocation) -> WorkingSet:
@@ -88,7 +88,7 @@ def _query_active(run: Invocation) -> WorkingSet:
 
 
 def _predict_active(run: Invocation, node: Node | None) -> list[str]:
-    """The ids of the resources that will be active after the next transition, which is simulated."""
+    """Return the ids of the resources that will be active after the next transition, which is simulated."""
     cib, now = run.context.cluster.query(), int(run.context.now)
     decision = schedule(cib, now)
     leaves = decision.cluster.leaves()
@@ -126,10 +126,10 @@ def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingS
 
 
 def _estimate_timeout(run: Invocation, names: list[str]) -> float:
-    """Seconds within which at least one of these resources should have stopped or started."""
+    """Return seconds within which at least one of these resources should have stopped or started."""
     cluster = _query_active(run)
-    found = [cluster.resource(name) for name in names]
-    leaves = [leaf for one in found if one is not None for leaf in one.leaves()]
+    resources = [cluster.resource(name) for name in names]
+    leaves = [leaf for resource in resources if resource is not None for leaf in resource.leaves()]
     return max((_get_stop_timeout(leaf) for leaf in leaves), default=0) // 1000 + _SLACK
 
 

@@ -22,7 +22,7 @@ from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.crm_resource.parameter_overrides import parse_overrides
 from hasim.tools.crm_resource.query import list_locations
 from hasim.tools.crmsh.agents import list_agent_names
-from hasim.tools.exit_codes import describe_exit_status as status_words
+from hasim.tools.exit_codes import describe_exit_status
 from hasim.tools.live_access import NodeContext
 from hasim.tools.status_format.labels import describe_agent_exit, describe_execution_status
 
@@ -70,7 +70,7 @@ def execute(run: Invocation, command: str) -> int:
     done = _call_agent(run, agent, _ACTIONS.get(command, command.removeprefix("force-")))
     _print_result(run, agent, command, done, given)
     if done.rc and not run.dialect.has_early_messages:
-        raise ToolError(f"crm_resource: Error performing operation: {status_words(done.rc)}", done.rc)
+        raise ToolError(f"crm_resource: Error performing operation: {describe_exit_status(done.rc)}", done.rc)
     return done.rc
 
 
@@ -81,7 +81,7 @@ def _parse_check_level(run: Invocation, command: str) -> None:
 
 
 def _make_call_from_options(run: Invocation) -> _AgentCall:
-    """The agent that --class, --provider and --agent name, with the parameters from --option."""
+    """Return the agent that --class, --provider and --agent name, with the parameters from --option."""
     if run.resource_id:
         raise ToolError("crm_resource: --resource cannot be used with --class, --agent, and --provider", USAGE)
     standard, provider, type_ = (run.parsed.get(name) for name in ("class", "provider", "agent"))
@@ -96,8 +96,10 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
     else:
         raise Unsupported(f"{standard}:{provider}:{type_} without a machine to run it on", "command", "agent")
     if not known:
-        what = f"{type_} is not a known stonith agent" if standard == "stonith" else ""
-        raise ToolError(f"crm_resource: {what or f'{standard}:{provider}:{type_} is not a known resource'}", USAGE)
+        description = f"{type_} is not a known stonith agent" if standard == "stonith" else ""
+        raise ToolError(
+            f"crm_resource: {description or f'{standard}:{provider}:{type_} is not a known resource'}", USAGE
+        )
     pairs = (word.partition("=") for word in run.parsed.get_all("option"))
     return _AgentCall(
         "", standard, provider, type_, {name: value for name, _, value in pairs}, _parse_timeout(run) or DEFAULT_TIMEOUT
@@ -105,7 +107,7 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
 
 
 def _make_call_from_resource(run: Invocation, resource: Resource, command: str) -> _AgentCall:
-    """The agent of a configured resource; for a clone that of its first instance."""
+    """Return the agent of a configured resource; for a clone that of its first instance."""
     if isinstance(resource, Clone):
         if command in ("force-start", "force-demote", "force-promote") and list_locations(resource) and not run.force:
             run.warn(f"It is not safe to {command} {resource.id} here: the cluster claims it is already active")
@@ -127,7 +129,7 @@ def _make_call_from_resource(run: Invocation, resource: Resource, command: str) 
 
 
 def _parse_timeout(run: Invocation) -> int:
-    """The value of --timeout in ms; 0 if it is missing or invalid."""
+    """Return the value of --timeout in ms; 0 if it is missing or invalid."""
     return max(parse_duration(run.parsed.get("timeout")), 0) if "timeout" in run.parsed else 0
 
 
@@ -148,8 +150,8 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
     if not isinstance(run.context, NodeContext):
         raise Unsupported(f"{agent.name} without a machine to run it on", "command", action)
     if not _is_installed(run.context.machine, agent.standard, agent.provider, agent.type):
-        what = f"/etc/init.d/{agent.type}" if agent.standard == "lsb" else agent.type
-        return ActionResult(_NOT_INSTALLED, f"{what}: No such file or directory", 0, _MISSING)
+        description = f"/etc/init.d/{agent.type}" if agent.standard == "lsb" else agent.type
+        return ActionResult(_NOT_INSTALLED, f"{description}: No such file or directory", 0, _MISSING)
     return _run(run.context, agent, action)
 
 
@@ -173,11 +175,11 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
 
 
 def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
-    said = f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else ""
+    stderr = f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else ""
     if run.dialect.has_early_messages:
-        _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, said)
+        _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, stderr)
         return
-    run.parsed.content.append(_build_result_element(run, agent, command, done, given, said))
+    run.parsed.content.append(_build_result_element(run, agent, command, done, given, stderr))
     if run.parsed.get("output-as") == "xml":
         return
     about = f" for {agent.resource}" if agent.resource else ""
@@ -187,22 +189,22 @@ def _print_result(run: Invocation, agent: _AgentCall, command: str, done: Action
         run.warn(f"{head} could not be executed ({describe_execution_status(done.status, run.dialect)}{reason})")
     else:
         run.out(f"{head} returned {done.rc} ({describe_agent_exit(done.rc, run.dialect)}{reason})")
-    if said:
-        run.out(said)
+    if stderr:
+        run.out(stderr)
 
 
-def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult, said: str) -> None:
+def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult, stderr: str) -> None:
     head = f"Operation {action} for {agent.resource or 'test'} ({agent.standard}:{agent.provider}:{agent.type})"
     if done.status:
         run.out(f"{head} failed: '{describe_execution_status(done.status, run.dialect)}' ({done.status})")
     else:
         run.out(f"{head} returned: '{describe_agent_exit(done.rc, run.dialect)}' ({done.rc})")
-    if said and (action != "validate-all" or "verbose" in run.parsed):
-        run.out(f" >  stderr: {said}".rstrip("\n"))
+    if stderr and (action != "validate-all" or "verbose" in run.parsed):
+        run.out(f" >  stderr: {stderr}".rstrip("\n"))
 
 
 def _build_result_element(
-    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str], said: str
+    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str], stderr: str
 ) -> Element:
     about = {"rsc": agent.resource} if agent.resource else {}
     attributes = {"action": command, "class": agent.standard, "type": agent.type, **about}
@@ -217,6 +219,6 @@ def _build_result_element(
     }
     changed = (Element("override", {"name": name, "value": value, **about}) for name, value in given.items())
     below = [Element("overrides", {}, tuple(changed)), Element("agent-status", status)]
-    if said:
-        below.append(Element("command", {"code": str(done.rc)}, (Element("output", {"source": "stderr"}, (), said),)))
+    if stderr:
+        below.append(Element("command", {"code": str(done.rc)}, (Element("output", {"source": "stderr"}, (), stderr),)))
     return Element("resource-agent-action", attributes, tuple(below))

@@ -36,26 +36,30 @@ def wait_until_stable(run: Invocation) -> int:
 
 def _report_pending(run: Invocation, pending: list[Action]) -> ToolError:
     run.info("Pending actions:")
-    for action in sorted(pending, key=lambda each: -each.id):
+    for action in sorted(pending, key=lambda action: -action.id):
         run.info(f"\tAction {action.id}: {action.key}" + (f"\ton {action.node.name}" if action.node else ""))
     return make_timeout_error(run)
 
 
 def _list_pending_actions(run: Invocation) -> list[Action]:
-    """The actions that the scheduler would have executed, even if they depend on one that cannot be executed."""
+    """Return the actions that the scheduler would have executed, even if they depend on one that cannot be executed."""
     actions = schedule(run.context.cluster.query(), int(run.context.now)).actions
-    return [each for each in actions if each.required and each.runnable and not each.pseudo and each.task != "notify"]
+    return [
+        action
+        for action in actions
+        if action.required and action.runnable and not action.pseudo and action.task != "notify"
+    ]
 
 
 def make_timeout_error(run: Invocation) -> ToolError:
-    """The error for an expired timeout."""
+    """Return the error for an expired timeout."""
     if run.dialect.has_early_messages:
         return ToolError("Error performing operation: Timer expired", 62)
     return ToolError("crm_resource: Error performing operation: Timeout occurred", 124)
 
 
 def parse_time_limit(run: Invocation) -> float:
-    """The number of seconds to wait, from --timeout; negative for an invalid value."""
+    """Return the number of seconds to wait, from --timeout; negative for an invalid value."""
     if "timeout" not in run.parsed:
         return _TIMEOUT
     given = read_duration(run.parsed.get("timeout"))

@@ -12,7 +12,7 @@ __all__ = ["render_transition_dot"]
 
 
 def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
-    """The graph with actions as nodes and orderings as edges; those that are executed are bold, others dashed.
+    """Return the graph with actions as nodes and orderings as edges; those that are executed are bold, others dashed.
 
     With `all_actions` it includes actions that are not necessary.
     """
@@ -30,7 +30,7 @@ def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> s
 
 
 def _get_style(action: Action, *, all_actions: bool) -> str | None:
-    """The DOT attributes of an action; None if it is left out."""
+    """Return the DOT attributes of an action; None if it is left out."""
     font = "orange" if action.flags & PSEUDO else "black"
     if action.flags & IN_GRAPH:
         return _format_attributes("bold", "green", font)

@@ -11,7 +11,7 @@ __all__ = ["render_transition_xml"]
 
 
 def render_transition_xml(transition: Transition) -> str:
-    """The XML text of the whole graph."""
+    """Return the XML text of the whole graph."""
     known = {**transition.actions, **{action.id: action for action in transition.absent}}
     synapses = tuple(_build_synapse(synapse, known) for synapse in transition.synapses)
     return write_xml(Element("transition_graph", transition.attributes, synapses))
@@ -30,7 +30,7 @@ def _build_synapse(synapse: Synapse, known: Mapping[int, GraphAction]) -> Elemen
 
 
 def _get_identity(action: GraphAction) -> dict[str, str]:
-    """The attributes that identify an action, both as itself and as the input of another one."""
+    """Return the attributes that identify an action, both as itself and as the input of another one."""
     named = {
         "mode": action.mode,
         "id": str(action.id),

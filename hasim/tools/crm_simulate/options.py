@@ -80,7 +80,7 @@ class SimulateOptions:
 
     @classmethod
     def from_parsed(cls, parsed: ParsedArgs) -> SimulateOptions:
-        """The options of a parsed command line."""
+        """Return the options of a parsed command line."""
         options = cls()
         for name, value in parsed.given:
             if name in _SOURCES:
@@ -92,12 +92,12 @@ class SimulateOptions:
         return options
 
     def get_last(self, name: str) -> str | None:
-        """The last value of an option; None if it was not given."""
+        """Return the last value of an option; None if it was not given."""
         given = self.values.get(name)
         return given[-1] if given else None
 
     def has(self, *names: str) -> bool:
-        """Whether any of these flags was given."""
+        """Return whether any of these flags was given."""
         return any(name in self.flags for name in names)
 
     @property

@@ -219,7 +219,7 @@ class _Simulation:
     # the decision
 
     def unpack(self, cib: Cib) -> WorkingSet:
-        """The working set at the time `now`. Fail counts with old names are read, except in the dialect 3.0."""
+        """Return the working set at the time `now`. Fail counts with old names are read, except in the dialect 3.0."""
         old_names = self.context.dialect.reads_early_histories and has_legacy_failures(cib)
         policy = VersionPolicy(failures_name_operation=not old_names)
         return unpack_cluster(cib, self.now, policy=policy, zone=self.context.timezone)
@@ -278,7 +278,7 @@ class _Simulation:
 
 
 def _count_instances(cluster: WorkingSet) -> tuple[int, int, int]:
-    """The numbers of all primitives, of disabled and of blocked ones."""
+    """Return the numbers of all primitives, of disabled and of blocked ones."""
     total = disabled = blocked = 0
     for leaf in cluster.leaves():
         if leaf.removed and leaf.role <= Role.STOPPED:

@@ -40,7 +40,7 @@ Row = ScoreRecord | CapacityRow | UtilizationRow
 
 
 def collect_score_rows(decision: Decision, *, scores: bool, utilization: bool) -> Iterator[Row]:
-    """The requested rows in the order in which the scheduler made them."""
+    """Yield the requested rows in the order in which the scheduler made them."""
     if not utilization:
         yield from decision.scores
         return
@@ -57,13 +57,13 @@ def collect_score_rows(decision: Decision, *, scores: bool, utilization: bool) -
 
 
 def _get_original_capacity(cluster: WorkingSet, node: Node) -> dict[str, int]:
-    """The capacity of a node before any resource was assigned."""
+    """Return the capacity of a node before any resource was assigned."""
     placed = [leaf.utilization for leaf in cluster.leaves() if leaf.assigned is node]
     return {name: left + sum(used.get(name, 0) for used in placed) for name, left in node.capacity.items()}
 
 
 def format_score_row(row: Row) -> str:
-    """The text of a row."""
+    """Return the text of a row."""
     if isinstance(row, ScoreRecord):
         return row.text()
     amounts = "".join(f" {name}={value}" for name, value in row.amounts.items())
@@ -73,7 +73,7 @@ def format_score_row(row: Row) -> str:
 
 
 def build_score_element(row: Row) -> Element:
-    """The XML element of a row."""
+    """Return the XML element of a row."""
     if isinstance(row, ScoreRecord):
         score = format_score(row.score)
         if row.function:

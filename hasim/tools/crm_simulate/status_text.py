@@ -33,7 +33,7 @@ class StatusSections:
 
 
 def format_status(cluster: WorkingSet, shown: StatusSections, calendar: Callable[[float], str]) -> Sequence[str]:
-    """The lines below the title; `calendar` turns epoch seconds into text."""
+    """Return the lines below the title; `calendar` turns epoch seconds into text."""
     style = DisplayOptions(Dialect.V3_0, inactive=True, pending=shown.pending)
     lines: list[str] = []
     if cluster.nodes:
@@ -44,19 +44,19 @@ def format_status(cluster: WorkingSet, shown: StatusSections, calendar: Callable
     )
     if shown.attributes:
         nodes = list_attribute_nodes(cluster, style)
-        found = [
+        entries = [
             ListEntry(
                 f"Node: {node.name}", tuple(ListEntry(line) for line in format_attributes(node, style)), heading=True
             )
             for node in nodes
         ]
-        lines += ["", *_format_section("Node Attributes", found)] if found else []
+        lines += ["", *_format_section("Node Attributes", entries)] if entries else []
     if shown.failures:
         counts = build_migration_summary(cluster, style, calendar)
         lines += ["", *_format_section("Migration Summary", counts)] if counts else []
         detailed = DisplayOptions(Dialect.V3_0, inactive=True, detail=True)
         listed = list_failures(cluster, style)
-        failed = [ListEntry(line) for each in listed for line in format_failure(each, detailed, calendar)]
+        failed = [ListEntry(line) for entry in listed for line in format_failure(entry, detailed, calendar)]
         lines += ["", *_format_section("Failed Resource Actions", failed)] if failed else []
     return lines
 

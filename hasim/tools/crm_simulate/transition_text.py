@@ -11,7 +11,7 @@ __all__ = ["format_steps", "summary_lines"]
 
 
 def format_steps(steps: Iterable[SimulatedAction]) -> Iterator[tuple[str, bool]]:
-    """The lines about the executed steps: (text, whether it is a list item)."""
+    """Yield the lines about the executed steps: (text, whether it is a list item)."""
     for step in steps:
         yield _format_step(step), True
         if step.failed is not None:
@@ -28,7 +28,7 @@ def _format_step(step: SimulatedAction) -> str:
     if action.operation == "stonith":
         return f"Fencing {action.node} ({action.attributes.get('CRM_meta_stonith_action', '')})"
     if action.kind == "crm_event":
-        what = f"for {action.primitive.id} " if action.primitive else ""
-        return f"Cluster action:  {action.operation} {what}on {action.node}"
+        target = f"for {action.primitive.id} " if action.primitive else ""
+        return f"Cluster action:  {action.operation} {target}on {action.node}"
     interval = f"={action.interval_ms}" if action.interval_ms and action.operation != "delete" else ""
     return f"Resource action: {step.resource:<15} {action.operation}{interval} on {action.node}"

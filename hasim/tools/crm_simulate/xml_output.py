@@ -26,7 +26,7 @@ __all__ = ["build_actions_element", "build_modifications_element", "build_status
 
 
 def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, context: ProgramContext) -> Element:
-    """The status of a cluster, in the form of this dialect's crm_mon."""
+    """Return the status of a cluster, in the form of this dialect's crm_mon."""
     sections: set[Section] = {"nodes", "resources"}
     if shown.attributes:
         sections.add("attributes")
@@ -36,22 +36,24 @@ def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, 
     screen = MonitorOptions(ParsedArgs(), frozenset(sections), form="xml")
     page = StatusReport(cluster, screen, style, context.format_ctime, context.format_iso_date, context.now)
     wanted = ("nodes", "resources", "node_attributes", "node_history", "failures")
-    return Element(name, {}, tuple(each for each in build_sections(page) if each.tag in wanted))
+    return Element(name, {}, tuple(element for element in build_sections(page) if element.tag in wanted))
 
 
 def build_modifications_element(deeds: Iterable[InjectedChange]) -> Element:
-    """The changes that were made in the CIB before scheduling."""
-    attributes, found = {}, []
-    for deed in deeds:
-        if deed.kind in ("quorum", "watchdog"):
-            attributes[deed.kind] = deed.name
-        elif deed.kind == "operation":
-            found.append(Element("inject_spec", {"spec": deed.name}))
-        elif deed.kind == "attribute":
-            found.append(_build_attribute(deed.name, deed.value, deed.node))
+    """Return the changes that were made in the CIB before scheduling."""
+    attributes, elements = {}, []
+    for injection in deeds:
+        if injection.kind in ("quorum", "watchdog"):
+            attributes[injection.kind] = injection.name
+        elif injection.kind == "operation":
+            elements.append(Element("inject_spec", {"spec": injection.name}))
+        elif injection.kind == "attribute":
+            elements.append(_build_attribute(injection.name, injection.value, injection.node))
         else:
-            found.append(Element(f"modify_{deed.kind}", {"action": deed.word, deed.kind: deed.name}))
-    return Element("modifications", attributes, tuple(found))
+            elements.append(
+                Element(f"modify_{injection.kind}", {"action": injection.word, injection.kind: injection.name})
+            )
+    return Element("modifications", attributes, tuple(elements))
 
 
 def _build_attribute(name: str, value: str, node: str) -> Element:
@@ -59,25 +61,25 @@ def _build_attribute(name: str, value: str, node: str) -> Element:
 
 
 def build_actions_element(summary: TransitionSummary, context: ProgramContext) -> Element:
-    """The planned actions of the transition."""
-    found = []
+    """Return the planned actions of the transition."""
+    elements = []
     for fence in summary.fencing:
         node = fence.node + (f" (resource: {fence.launcher})" if fence.launcher else "")
         attributes = {"task": f"Fence ({fence.operation})", "node": node, "reason": str(fence.reason)}
-        found.append(Element("node_action", attributes))
+        elements.append(Element("node_action", attributes))
     for row in summary.resources:
         attributes = {"action": row.verb.lower(), "resource": row.resource, **_get_node_attributes(row, context)}
         if row.reason:
             attributes["reason"] = str(row.reason)
         if not row.runnable:
             attributes["blocked"] = "true"
-        found.append(Element("rsc_action", attributes))
-    return Element("actions", {}, tuple(found))
+        elements.append(Element("rsc_action", attributes))
+    return Element("actions", {}, tuple(elements))
 
 
 def _get_node_attributes(row: ResourceRow, context: ProgramContext) -> dict[str, str]:
-    """The attributes for the nodes and roles before and after an action."""
-    role, then = ({name: format_role(each, context.dialect)} for name, each in _get_role_attributes(row))
+    """Return the attributes for the nodes and roles before and after an action."""
+    role, then = ({name: format_role(role, context.dialect)} for name, role in _get_role_attributes(row))
     with_roles = row.role > Role.STARTED or row.next_role > Role.UNPROMOTED
     same_role, same_host = row.role is row.next_role, row.origin == row.destination
     source, dest = {"source": row.origin}, {"dest": row.destination}
@@ -100,8 +102,8 @@ def _get_role_attributes(row: ResourceRow) -> tuple[tuple[str, Role], tuple[str,
 
 
 def build_steps_element(steps: Iterable[SimulatedAction]) -> Element:
-    """The executed steps of the transition."""
-    return Element("transition", {}, tuple(each for step in steps for each in _build_step(step)))
+    """Return the executed steps of the transition."""
+    return Element("transition", {}, tuple(element for step in steps for element in _build_step(step)))
 
 
 def _build_step(step: SimulatedAction) -> Iterator[Element]:

@@ -22,9 +22,9 @@ FENCING_PARAMETERS = (
     "pcmk_delay_base",
     "pcmk_action_limit",
     *(
-        f"pcmk_{action}_{what}"
+        f"pcmk_{action}_{setting}"
         for action in ("reboot", "off", "on", "list", "monitor", "status")
-        for what in ("action", "timeout", "retries")
+        for setting in ("action", "timeout", "retries")
     ),
 )
 """Parameters that every fence device accepts, because the fencer reads them."""
@@ -41,7 +41,7 @@ class AgentParameter:
 
 @dataclass(frozen=True, slots=True)
 class AgentAction:
-    """An action of an agent, and the values that the agent advises for it: timeout, interval, role, depth."""
+    """An action of an agent, and the values that the agent recommends for it: timeout, interval, role, depth."""
 
     name: str
     advised: Mapping[str, str]
@@ -49,7 +49,7 @@ class AgentAction:
 
 @dataclass(frozen=True, slots=True)
 class AgentMetadata:
-    """The meta-data of a resource agent; its name is ``class:[provider:]type``."""
+    """The metadata of a resource agent; its name is ``class:[provider:]type``."""
 
     name: str
     parameters: Mapping[str, AgentParameter]
@@ -60,26 +60,28 @@ class AgentMetadata:
         """The class of the agent: ocf, stonith, systemd, ..."""
         return self.name.split(":", 1)[0]
 
-    def get_advised(self, action: str, what: str, role: str | None = None, depth: str | None = None) -> str | None:
-        """The advised value of an action, for a monitor the one for this role or depth; None if there is no advice."""
-        named = [each for each in self.actions if each.name == action]
+    def get_advised(self, action: str, attribute: str, role: str | None = None, depth: str | None = None) -> str | None:
+        """Return a recommended value of an action (for a monitor, by role or depth), or None."""
+        named = [candidate for candidate in self.actions if candidate.name == action]
         if not named:
             return None
         if action != "monitor" or (role is None and depth is None):
-            return (named[0] if action == "monitor" else named[-1]).advised.get(what)
+            return (named[0] if action == "monitor" else named[-1]).advised.get(attribute)
         if role is not None:
-            for each in named:
-                if "role" not in each.advised:
+            for candidate in named:
+                if "role" not in candidate.advised:
                     return None
-                if each.advised["role"] == role:
-                    return each.advised.get(what)
+                if candidate.advised["role"] == role:
+                    return candidate.advised.get(attribute)
             return None
-        return next((each.advised.get(what) for each in named if each.advised.get("depth") == depth), None)
+        return next(
+            (candidate.advised.get(attribute) for candidate in named if candidate.advised.get("depth") == depth), None
+        )
 
 
 @cache
 def _load_table() -> dict[str, tuple[list[str], list[str]]]:
-    """The parsed table: full name -> (parameters, actions), both still with the marks of the table."""
+    """Return the parsed table: full name -> (parameters, actions), both still with the marks of the table."""
     table: dict[str, tuple[list[str], list[str]]] = {}
     name = ""
     for line in AGENTS.strip("\n").split("\n"):
@@ -97,9 +99,9 @@ _added: ContextVar[Callable[[str], bool]] = ContextVar("added", default=lambda n
 
 
 @contextmanager
-def use_extra_agents(there: Callable[[str], bool]) -> Iterator[None]:
-    """Let the tools know the agents of further packages, as far as ``there`` says that they are on the machine."""
-    token = _added.set(there)
+def use_extra_agents(is_installed: Callable[[str], bool]) -> Iterator[None]:
+    """Make the agents of additional packages known while `is_installed` reports them as present."""
+    token = _added.set(is_installed)
     try:
         yield
     finally:
@@ -108,14 +110,14 @@ def use_extra_agents(there: Callable[[str], bool]) -> Iterator[None]:
 
 def _list_simulated_agents() -> dict[str, Simulated]:
     """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
-    found = {
-        name: each for name, each in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
+    agents = {
+        name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
     }
-    return {name: each for name, each in found.items() if each.has_metadata or _added.get()(name)}
+    return {name: agent for name, agent in agents.items() if agent.has_metadata or _added.get()(name)}
 
 
 def find_providers(type_: str) -> list[str]:
-    """The providers that have an OCF agent of this type, sorted."""
+    """Return the providers that have an OCF agent of this type, sorted."""
     names = (
         name
         for name in (*_load_table(), *_list_simulated_agents())
@@ -125,24 +127,28 @@ def find_providers(type_: str) -> list[str]:
 
 
 def list_agent_names() -> list[str]:
-    """The full names of all known agents, sorted."""
+    """Return the full names of all known agents, sorted."""
     return sorted([*_load_table(), *_list_simulated_agents()])
 
 
 def get_agent(name: str) -> AgentMetadata | None:
-    """The agent with this full name; None if it is not installed.
+    """Return the agent with this full name; None if it is not installed.
 
-    Services of systemd (classes systemd and service) have no parameters and all the same advised values.
+    Services of systemd (classes systemd and service) have no parameters and all the same recommended values.
     """
-    found = _list_simulated_agents().get(name)
-    return _make_table_metadata(name) if found is None else _make_simulated_metadata(name, found)
+    simulated = _list_simulated_agents().get(name)
+    return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
 
 
 def _make_simulated_metadata(name: str, simulated: Simulated) -> AgentMetadata:
-    parameters = {each: AgentParameter(each, each in simulated.required) for each in simulated.parameters}
+    parameters = {
+        parameter: AgentParameter(parameter, parameter in simulated.required) for parameter in simulated.parameters
+    }
     interval = {"monitor": {"interval": "10s"}}
     actions = simulated.actions().items()
-    listed = (AgentAction(each, {"timeout": f"{timeout}s", **interval.get(each, {})}) for each, timeout in actions)
+    listed = (
+        AgentAction(action, {"timeout": f"{timeout}s", **interval.get(action, {})}) for action, timeout in actions
+    )
     return AgentMetadata(name, parameters, tuple(listed))
 
 
@@ -154,11 +160,11 @@ def _make_table_metadata(name: str) -> AgentMetadata | None:
     if name not in _load_table():
         return None
     parameters, actions = _load_table()[name]
-    listed = [_parse_parameter(each) for each in parameters]
+    listed = [_parse_parameter(parameter) for parameter in parameters]
     if class_ == "stonith":
-        listed += [AgentParameter(each) for each in FENCING_PARAMETERS]
-    actions_listed = tuple(_parse_action(each) for each in " ".join(actions).split("; ") if each)
-    return AgentMetadata(name, {each.name: each for each in listed}, actions_listed)
+        listed += [AgentParameter(parameter) for parameter in FENCING_PARAMETERS]
+    actions_listed = tuple(_parse_action(action) for action in " ".join(actions).split("; ") if action)
+    return AgentMetadata(name, {action.name: action for action in listed}, actions_listed)
 
 
 def _parse_parameter(text: str) -> AgentParameter:
@@ -169,21 +175,23 @@ def _parse_parameter(text: str) -> AgentParameter:
 
 def _parse_action(text: str) -> AgentAction:
     name, *advice = text.split()
-    return AgentAction(name, dict(each.split("=", 1) for each in advice))
+    return AgentAction(name, dict(setting.split("=", 1) for setting in advice))
 
 
 def _make_service_metadata(name: str) -> AgentMetadata:
     advice = {"start": "100", "stop": "100", "status": "100"}
     monitor = AgentAction("monitor", {"timeout": "100", "interval": "60"})
-    return AgentMetadata(name, {}, (*(AgentAction(each, {"timeout": advice[each]}) for each in advice), monitor))
+    return AgentMetadata(
+        name, {}, (*(AgentAction(setting, {"timeout": advice[setting]}) for setting in advice), monitor)
+    )
 
 
 def get_resource_agent(element: Element) -> AgentMetadata | None:
-    """The agent of a primitive or template; None if it is not installed."""
+    """Return the agent of a primitive or template; None if it is not installed."""
     return get_agent(get_agent_name(element))
 
 
 def get_agent_name(element: Element) -> str:
-    """The full name of the agent of a primitive or template; the provider of an OCF agent defaults to heartbeat."""
+    """Return the full agent name of a primitive or template; the OCF provider defaults to heartbeat."""
     class_, type_ = element.get("class") or "", element.get("type") or ""
     return f"ocf:{element.get('provider') or 'heartbeat'}:{type_}" if class_ == "ocf" else f"{class_}:{type_}"

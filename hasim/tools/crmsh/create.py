@@ -70,7 +70,7 @@ def create_element(draft: DraftCib, element: Element) -> bool:
 
 
 def _check_references(draft: DraftCib, constraint: Element) -> bool:
-    """Whether all resources that a constraint names exist. Only crmsh of the 1.1 generation demands this."""
+    """Check that a constraint's resources exist, which crmsh requires only in dialect 1.1."""
     missing = [
         id_ for id_ in references.list_referenced_resources(constraint) if draft.inventory.find_resource(id_) is None
     ]
@@ -80,7 +80,7 @@ def _check_references(draft: DraftCib, constraint: Element) -> bool:
 
 
 def get_object_id(element: Element) -> str:
-    """The id of a parsed object, or a node's name; empty if it has none."""
+    """Return the id of a parsed object, or a node's name; empty if it has none."""
     if element.tag in DEFAULTS_TAGS:
         element = element.children[0]
     if element.tag == "fencing-topology":
@@ -89,7 +89,7 @@ def get_object_id(element: Element) -> str:
 
 
 def ensure_id(draft: DraftCib, element: Element) -> Element | None:
-    """The element with the default id of its kind if it has none. Adds an error and returns None for an invalid id."""
+    """Give the element its kind's default id if it has none. For an invalid id, add an error and return None."""
     kind = BY_TAG[element.tag]
     id_ = get_object_id(element)
     if not id_ and kind.default_id is not None:
@@ -121,7 +121,7 @@ def _report_missing(draft: DraftCib, missing: list[str], owner: str) -> None:
 
 
 def add(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> bool:
-    """Add a new object. A container takes its members and the constraints on them over. False if that is impossible."""
+    """Add an object; a container takes over its members and their constraints. Return False on failure."""
     present = draft.inventory.find(id_)
     if present is not None and [kind.keyword, present.kind.keyword].count("node") != 1:
         if draft.dialect.has_crmsh_2:
@@ -147,9 +147,9 @@ def _reparse(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> N
     bare = normalize_element(element)
     bare = bare.with_children([child for child in bare.children if child.tag != COMMENT_TAG])
     text = format_statement(kind, id_, bare, FormatContext(node_count=len(draft.inventory.node_names)), broken=False)
-    around = draft.make_parse_context()
+    context = draft.make_parse_context()
     try:
-        read = references.resolve_set_ids(parse_line(text or "", around), around)
+        read = references.resolve_set_ids(parse_line(text or "", context), context)
         _report_missing(draft, references.resolve_members(read, draft.find_element)[1], id_)
     except (StatementSyntaxError, QuoteError) as fault:
         draft.messages.error(str(fault))
@@ -194,35 +194,35 @@ def update(draft: DraftCib, item: CibObject, element: Element) -> bool:
     if element.tag in CONTAINER_TAGS and after:
         if not _check_members_unused(draft, element, item.id, label):
             return False
-        lost = [each for each in draft.inventory.list_children(item) if each.id in set(before) - set(after)]
+        lost = [member for member in draft.inventory.list_children(item) if member.id in set(before) - set(after)]
         for child in list_child_resources(element):
-            found = draft.inventory.find_resource(child.id)
-            if found is not None and found.parent is None:
-                draft.detach(found)
+            existing = draft.inventory.find_resource(child.id)
+            if existing is not None and existing.parent is None:
+                draft.detach(existing)
         draft.replace(_report_duplicate(draft, item), element)
-        for each in lost:
-            draft.append(each.kind, each.element)
+        for member in lost:
+            draft.append(member.kind, member.element)
         return True
     draft.replace(item, element)
     return True
 
 
 def _report_duplicate(draft: DraftCib, item: CibObject) -> CibObject:
-    found = draft.inventory.find_node(item.id) if item.is_node else draft.inventory.find_resource(item.id)
-    assert found is not None
-    return found
+    existing = draft.inventory.find_node(item.id) if item.is_node else draft.inventory.find_resource(item.id)
+    assert existing is not None
+    return existing
 
 
 def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
-    """A primitive whose parameters typed with hyphens get the agent's names, if these have underscores."""
+    """Return a primitive whose parameters typed with hyphens get the agent's names, if these have underscores."""
     if element.tag not in ("primitive", "template"):
         return element
     named = element
     if element.get("template"):
-        found = draft.find_element(element.get("template") or "")
-        if found is None:
+        template = draft.find_element(element.get("template") or "")
+        if template is None:
             return element
-        named = found
+        named = template
     known = get_agent(get_agent_name(named))
     if known is None:
         if not draft.dialect.has_crmsh_2:
@@ -234,8 +234,8 @@ def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
     def renamed(pair: Element) -> Element:
         name = pair.get("name") or ""
         other = name.replace("-", "_")
-        wrong = pair.tag == "nvpair" and name not in known.parameters and other in known.parameters
-        return pair.with_attributes({"name": other}) if wrong else pair
+        misspelled = pair.tag == "nvpair" and name not in known.parameters and other in known.parameters
+        return pair.with_attributes({"name": other}) if misspelled else pair
 
     children = [
         child.with_children(map(renamed, child.children)) if child.tag == "instance_attributes" else child
@@ -258,18 +258,18 @@ def _set_values(draft: DraftCib, kind: ObjectKind, element: Element) -> bool:
 def _add_values(draft: DraftCib, old: Element, new: Element) -> Element:
     children = list(old.children)
     used = draft.inventory.copy_ids()
-    for each in new.children:
-        found = next((index for index, child in enumerate(children) if _is_replacement(each, child)), None)
-        if each.tag == "nvpair" and each.get("value") is not None:
-            if found is None:
-                fresh = make_id(each, old.id, used) if not each.id else each.id
-                children.append(each.with_attributes({"id": fresh}))
+    for incoming in new.children:
+        position = next((index for index, child in enumerate(children) if _is_replacement(incoming, child)), None)
+        if incoming.tag == "nvpair" and incoming.get("value") is not None:
+            if position is None:
+                fresh = make_id(incoming, old.id, used) if not incoming.id else incoming.id
+                children.append(incoming.with_attributes({"id": fresh}))
             else:
-                children[found] = children[found].with_attributes({"value": each.get("value")})
-        elif found is not None and each.tag not in (COMMENT_TAG, "nvpair"):
-            children[found] = each
-        elif found is None or each.tag == "nvpair":
-            children.append(each)
+                children[position] = children[position].with_attributes({"value": incoming.get("value")})
+        elif position is not None and incoming.tag not in (COMMENT_TAG, "nvpair"):
+            children[position] = incoming
+        elif position is None or incoming.tag == "nvpair":
+            children.append(incoming)
     return old.with_children(children)
 
 
@@ -282,33 +282,33 @@ def _is_replacement(new: Element, old: Element) -> bool:
 
 
 def merge_elements(old: Element, new: Element) -> Element:
-    """The element `old` with the sets of attributes and operations of `new` merged in; the rest is kept."""
+    """Return the element `old` with the attribute sets and operations of `new` merged in; the rest is kept."""
     children = list(old.children)
-    for each in new.children:
-        found = next(
-            (index for index, child in enumerate(children) if is_same_element(each, child, with_id=False)), None
+    for incoming in new.children:
+        position = next(
+            (index for index, child in enumerate(children) if is_same_element(incoming, child, with_id=False)), None
         )
-        if found is None:
-            children += [each] if each.tag in (*SET_TAGS, "operations") else []
-        elif each.tag in SET_TAGS:
-            children[found] = merge_pairs(children[found], each, "nvpair")
-        elif each.tag == "operations":
-            children[found] = merge_pairs(children[found], each, "op")
+        if position is None:
+            children += [incoming] if incoming.tag in (*SET_TAGS, "operations") else []
+        elif incoming.tag in SET_TAGS:
+            children[position] = merge_pairs(children[position], incoming, "nvpair")
+        elif incoming.tag == "operations":
+            children[position] = merge_pairs(children[position], incoming, "op")
     return old.with_children(children)
 
 
 def merge_pairs(old: Element, new: Element, tag: str) -> Element:
-    """A set with the values (or operations) of another one added; existing ones are overwritten and keep their ids."""
+    """Merge another set's pairs (or operations) into a set; overwritten ones keep their ids."""
     children = list(old.children)
-    for each in new.all(tag):
-        found = next(
-            (index for index, child in enumerate(old.children) if is_same_element(each, child, with_id=False)), None
+    for incoming in new.all(tag):
+        position = next(
+            (index for index, child in enumerate(old.children) if is_same_element(incoming, child, with_id=False)), None
         )
-        if found is None:
-            children.append(each)
+        if position is None:
+            children.append(incoming)
         else:
-            values = {name: value for name, value in each.attributes.items() if name != "id"}
-            children[found] = children[found].with_attributes(values)
+            values = {name: value for name, value in incoming.attributes.items() if name != "id"}
+            children[position] = children[position].with_attributes(values)
     return old.with_children(children)
 
 
@@ -327,13 +327,13 @@ def _add_operation(draft: DraftCib, operation: Element) -> bool:
         draft.messages.error(f"{resource} already has a {name} op with interval {interval}")
         return False
     used = draft.inventory.copy_ids()
-    own = operation.with_attributes({"rsc": None, "id": make_id(operation, resource, used)})
-    draft.replace(item, append_operation(item.element, own))
+    anonymous = operation.with_attributes({"rsc": None, "id": make_id(operation, resource, used)})
+    draft.replace(item, append_operation(item.element, anonymous))
     return True
 
 
 def append_operation(primitive: Element, operation: Element) -> Element:
-    """The primitive with an additional operation."""
+    """Return the primitive with an additional operation."""
     present = primitive.first("operations")
     if present is None:
         return primitive.with_child(Element("operations", {}, (operation,)))
@@ -342,8 +342,8 @@ def append_operation(primitive: Element, operation: Element) -> Element:
 
 
 def find_operation(primitive: Element, name: str, interval: str | None = None) -> Element | None:
-    """The operation with this name and interval; without an interval the only one of this name, or that with 0."""
-    named = [op for each in primitive.all("operations") for op in each.all("op") if op.get("name") == name]
+    """Find an operation by name and interval. Without an interval, take the only one, or the one with interval 0."""
+    named = [op for block in primitive.all("operations") for op in block.all("op") if op.get("name") == name]
     if interval is None and len(named) == 1:
         return named[0]
     wanted = parse_milliseconds(interval or "0")

@@ -13,39 +13,39 @@ from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, CONTAINER_TAGS, RESO
 
 def delete(draft: DraftCib, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:
     """Delete objects and those that depend on them. False if one does not exist (unless `force`) or is running."""
-    whole = True
+    succeeded = True
     chosen: list[CibObject] = []
     for id_ in ids:
         item = draft.inventory.find(id_)
         if item is None:
             if not force:
                 draft.messages.error(f"object {id_} does not exist")
-                whole = False
+                succeeded = False
             continue
         users = _find_template_users(draft, item, chosen, ids)
-        running = next((each.id for each in [item, *users] if not draft.can_delete(each.id)), None)
+        running = next((user.id for user in [item, *users] if not draft.can_delete(user.id)), None)
         if running is not None:
             draft.messages.error(f"resource {running} is running, can't delete it")
-            whole = False
+            succeeded = False
             continue
-        for each in users:
-            draft.messages.info(f"hanging {each} deleted")
+        for user in users:
+            draft.messages.info(f"hanging {user} deleted")
         chosen += [*users, item]
     for name, is_node in [(item.id, item.is_node) for item in reversed(sort_for_display(chosen))]:
-        found = draft.inventory.find_node(name) if is_node else draft.inventory.find(name)
-        if found is not None:
-            _delete_with_parent(draft, found, quiet)
-    return whole
+        current = draft.inventory.find_node(name) if is_node else draft.inventory.find(name)
+        if current is not None:
+            _delete_with_parent(draft, current, quiet)
+    return succeeded
 
 
 def _find_template_users(
     draft: DraftCib, item: CibObject, chosen: list[CibObject], ids: Sequence[str]
 ) -> list[CibObject]:
-    """The primitives that use a template and are deleted with it."""
+    """Return the primitives that use a template and are deleted with it."""
     if item.kind.keyword != "rsc_template":
         return []
-    users = [each for each in draft.inventory.select("primitive") if each.element.get("template") == item.id]
-    return [each for each in users if each not in chosen and each.id not in ids]
+    users = [user for user in draft.inventory.select("primitive") if user.element.get("template") == item.id]
+    return [user for user in users if user not in chosen and user.id not in ids]
 
 
 def _delete_with_parent(draft: DraftCib, item: CibObject, quiet: bool) -> None:
@@ -53,10 +53,10 @@ def _delete_with_parent(draft: DraftCib, item: CibObject, quiet: bool) -> None:
     if item.parent is not None and len(draft.list_members(item.parent)) == 1:
         name = item.id
         _delete_with_parent(draft, item.parent, quiet)
-        found = draft.inventory.find(name)
-        if found is None:
+        current = draft.inventory.find(name)
+        if current is None:
             return
-        item = found
+        item = current
     remove(draft, item, quiet=quiet)
 
 
@@ -79,16 +79,16 @@ def remove(draft: DraftCib, item: CibObject, *, quiet: bool = False) -> None:
 
 def _remove_from_tags(draft: DraftCib, item: CibObject, quiet: bool) -> None:
     tags = draft.inventory.select("tag")
-    for name in [tag.id for tag in tags if any(each.id == item.id for each in tag.element.children)]:
+    for name in [tag.id for tag in tags if any(reference.id == item.id for reference in tag.element.children)]:
         tag = draft.inventory.find_resource(name)
         if tag is None:
             continue
-        left = [each for each in tag.element.children if each.id != item.id]
+        left = [reference for reference in tag.element.children if reference.id != item.id]
         draft.replace(tag, tag.element.with_children(left))
-        if not any(each.tag == "obj_ref" for each in left):
-            found = draft.inventory.find_resource(name)
-            assert found is not None
-            remove(draft, found, quiet=quiet)
+        if not any(reference.tag == "obj_ref" for reference in left):
+            current = draft.inventory.find_resource(name)
+            assert current is not None
+            remove(draft, current, quiet=quiet)
             if not quiet:
                 draft.messages.info(f"hanging {tag} deleted")
 
@@ -137,10 +137,10 @@ def rename(draft: DraftCib, old: str, new: str, *, live: bool = False) -> bool:
             constraint = draft.inventory.find_resource(name)
             if constraint is not None:
                 draft.redirect(constraint, old, new)
-    found = draft.inventory.find(old)
-    assert found is not None
-    draft.cib = draft.cib.edit(found.element, found.element.with_attributes({"id": new}))
-    draft.mark_changed(new, is_node=found.is_node)
+    current = draft.inventory.find(old)
+    assert current is not None
+    draft.cib = draft.cib.edit(current.element, current.element.with_attributes({"id": new}))
+    draft.mark_changed(new, is_node=current.is_node)
     return True
 
 
@@ -171,6 +171,6 @@ def erase(draft: DraftCib, *, force: bool = False) -> bool:
 def erase_nodes(draft: DraftCib) -> None:
     """Delete the nodes."""
     for item in draft.inventory.select("node"):
-        found = draft.inventory.find_node(item.id)
-        if found is not None:
-            remove(draft, found)
+        current = draft.inventory.find_node(item.id)
+        if current is not None:
+            remove(draft, current)

@@ -60,7 +60,7 @@ class DraftCib:
         return bool(self.changed) or self.removed
 
     def make_parse_context(self, *, strict: bool = False) -> ParseContext:
-        """The context for parsing statements: the current objects and the schema."""
+        """Return the context for parsing statements: the current objects and the schema."""
         return ParseContext(
             schema=self.schema,
             messages=self.messages,
@@ -73,7 +73,7 @@ class DraftCib:
         )
 
     def find_element(self, id_: str) -> Element | None:
-        """The element of the object with this id, nodes excepted."""
+        """Return the element of the object with this id, nodes excepted."""
         item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
@@ -98,7 +98,7 @@ class DraftCib:
             self.touch(item.parent)
 
     def list_objects(self, items: Iterable[CibObject]) -> list[CibObject]:
-        """The objects in crm's order: those of the original CIB, then new ones in the order of their creation."""
+        """List the objects in crm's order: those of the original CIB, then new ones in order of creation."""
         before = {(item.is_node, item.id) for item in ObjectIndex(self.base.configuration).items}
         born = {key: place for place, key in enumerate(self.changed) if key not in before}
         return sorted(items, key=lambda item: born.get((item.is_node, item.id), -1))
@@ -117,11 +117,11 @@ class DraftCib:
         self.cib = self.cib.edit(item.element, None)
 
     def find_constraints(self, resource: str) -> list[CibObject]:
-        """The constraints that name a resource."""
+        """Return the constraints that name a resource."""
         return [item for item in self.inventory.items if references.refers_to(item.element, resource)]
 
     def can_delete(self, id_: str) -> bool:
-        """Whether an object may be deleted: everything except running, managed resources other than groups."""
+        """Return whether an object may be deleted: everything except running, managed resources other than groups."""
         item = self.inventory.find_resource(id_)
         if item is None or item.element.tag not in RESOURCE_TAGS:
             return True
@@ -132,13 +132,13 @@ class DraftCib:
         if _get_value(config, "maintenance-mode") in ("true", "1"):
             return False
         defaults = self.cib.rsc_defaults.first("meta_attributes")
-        for found in (
+        for value in (
             _get_value(resource.first("meta_attributes"), "is-managed"),
             _get_value(defaults, "is-managed"),
             _get_value(config, "is-managed-default"),
         ):
-            if found:
-                return found in ("true", "1")
+            if value:
+                return value in ("true", "1")
         return True
 
     def redirect(self, constraint: CibObject, old: str, new: str) -> None:
@@ -149,7 +149,7 @@ class DraftCib:
             self.messages.info(f"modified {constraint} from {old} to {new}")
 
     def find_missing_references(self, item: CibObject) -> list[str]:
-        """The resources that a constraint names but that do not exist."""
+        """Return the resources that a constraint names but that do not exist."""
         if item.element.tag not in CONSTRAINT_TAGS:
             return []
         return [
@@ -159,7 +159,7 @@ class DraftCib:
         ]
 
     def list_members(self, item: CibObject) -> list[str]:
-        """The ids of the resources directly in a container."""
+        """Return the ids of the resources directly in a container."""
         return [child.id for child in list_child_resources(item.element)]
 
 

@@ -21,7 +21,7 @@ _MICROSECONDS = {
 
 
 def parse_milliseconds(text: str | None) -> int:
-    """A duration in milliseconds; a number without a unit means seconds. -1 for an invalid text."""
+    """Return a duration in milliseconds; a number without a unit means seconds. -1 for an invalid text."""
     match = _TIME.match(text or "")
     if match is None or (match[2] or "").lower() not in _MICROSECONDS:
         return -1

@@ -54,7 +54,7 @@ _IDENTITY = {
 
 
 def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
-    """Whether `new` is a new version of the element `old`; ids are compared if `with_id` is set and `new` has one."""
+    """Return whether `new` is a version of `old`; ids are compared if `with_id` is set and `new` has one."""
     names = _IDENTITY.get(new.tag, ())
     if with_id and new.id:
         names = (*names, "id")
@@ -62,7 +62,7 @@ def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
 
 
 def make_id(element: Element, prefix: str, used: set[str]) -> str:
-    """An unused id for an element whose parent has the id `prefix`; it is added to `used`."""
+    """Return an unused id for an element whose parent has the id `prefix`; it is added to `used`."""
     if prefix.isdecimal() and element.tag != "node":
         prefix = f"num-{prefix}"
     if element.tag == "nvpair":
@@ -73,16 +73,16 @@ def make_id(element: Element, prefix: str, used: set[str]) -> str:
     else:
         suffix = ID_SUFFIXES.get(element.tag)
         wanted = f"{prefix}-{suffix}" if suffix else prefix
-    found, number = wanted, 0
-    while found in used:
-        found = f"{wanted}-{number}"
+    candidate, number = wanted, 0
+    while candidate in used:
+        candidate = f"{wanted}-{number}"
         number += 1
-    used.add(found)
-    return found
+    used.add(candidate)
+    return candidate
 
 
 def assign_ids(element: Element, old: Element | None, used: set[str]) -> Element:
-    """`element` with all ids that it needs, taken from `old` where possible; new ones are added to `used`."""
+    """Assign all missing ids, reusing those of `old` where possible. New ids are added to `used`."""
     return _IdAssigner(used).apply(element, old, _FIRST_PREFIX.get(element.tag, ""))
 
 

@@ -36,7 +36,7 @@ METHODS = ("update", "replace", "push")
 
 
 def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = False) -> bool:
-    """Apply a text to the draft.
+    """Apply a string to the draft.
 
     The method ``update`` adds and changes objects, ``replace`` deletes all others first, ``push`` deletes those that
     the text does not contain. If anything in the text is wrong, the result is False and none of it is applied; what
@@ -52,7 +52,7 @@ def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = Fals
 
 
 def load_statements(draft: DraftCib, text: str) -> bool:
-    """Apply a text like `load`, but merge repeated property and defaults statements as the crm prompt does."""
+    """Apply a string like `load`, but merge repeated property and defaults statements as the crm prompt does."""
     elements = _read(draft, text, repeat_sets=True)
     if elements is None:
         return False
@@ -67,21 +67,23 @@ def load_statements(draft: DraftCib, text: str) -> bool:
 
 def _is_repeated_set(element: Element, earlier: list[Element]) -> bool:
     is_set = BY_TAG[element.tag].keyword in SET_KEYWORDS
-    return is_set and any(each.tag == element.tag and get_object_id(each) == get_object_id(element) for each in earlier)
+    return is_set and any(
+        previous.tag == element.tag and get_object_id(previous) == get_object_id(element) for previous in earlier
+    )
 
 
 def replace_objects(draft: DraftCib, items: list[CibObject], text: str) -> bool:
-    """Replace the objects `items` by those of a text; those that the text does not contain are deleted."""
+    """Replace the objects `items` by those of a string; those that the text does not contain are deleted."""
     elements = _read(draft, text)
     return elements is not None and apply(draft, elements, items, merge=False, only=True)
 
 
 def _read(draft: DraftCib, text: str, *, repeat_sets: bool = False) -> list[Element] | None:
-    """The parsed objects of a text; None if a line is wrong. Comments are added to the object that follows them."""
+    """Parse a string into elements, or return None on a syntax error. Comments attach to the following object."""
     elements: list[Element] = []
     comments: list[Element] = []
-    whole = True
-    around = draft.make_parse_context()
+    succeeded = True
+    context = draft.make_parse_context()
     try:
         for number, line in enumerate(split_logical_lines(text), 1):
             draft.messages.line = number
@@ -89,17 +91,17 @@ def _read(draft: DraftCib, text: str, *, repeat_sets: bool = False) -> list[Elem
                 comments.append(Element(COMMENT_TAG, {}, (), line))
                 continue
             try:
-                element = parse_line(line, around)
+                element = parse_line(line, context)
             except (StatementSyntaxError, QuoteError) as fault:
                 draft.messages.error(str(fault))
-                whole = False
+                succeeded = False
                 continue
             elements.append(_attach_comments(element, comments))
             comments = []
-            whole = whole and _is_new(draft, elements, repeat_sets)
+            succeeded = succeeded and _is_new(draft, elements, repeat_sets)
     finally:
         draft.messages.line = 0
-    return elements if whole else None
+    return elements if succeeded else None
 
 
 def _attach_comments(element: Element, comments: list[Element]) -> Element:
@@ -112,7 +114,7 @@ def _attach_comments(element: Element, comments: list[Element]) -> Element:
 
 
 def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool:
-    """Whether the id of the last object is valid and not used by an earlier one; adds the default id if it has none."""
+    """Return whether the last object's id is valid and unique, after giving it the default id if it has none."""
     named = ensure_id(draft, elements[-1])
     if named is None:
         return False
@@ -120,7 +122,10 @@ def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool
     if repeat_sets and _is_repeated_set(named, elements[:-1]):
         return True
     is_node = named.tag == "node"
-    if any(get_object_id(each) == get_object_id(named) and (each.tag == "node") == is_node for each in elements[:-1]):
+    if any(
+        get_object_id(previous) == get_object_id(named) and (previous.tag == "node") == is_node
+        for previous in elements[:-1]
+    ):
         draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {get_object_id(named)}")
         return False
     return True
@@ -134,8 +139,8 @@ def _read_xml(draft: DraftCib, text: str) -> list[Element] | None:
         draft.messages.info(f"offending string: {text}")
         return None
     elements: list[Element] = []
-    for each in _list_top_objects(normalize_for_storage(root)):
-        named = ensure_id(draft, each)
+    for incoming in _list_top_objects(normalize_for_storage(root)):
+        named = ensure_id(draft, incoming)
         if named is None:
             return None
         elements.append(named)
@@ -145,8 +150,8 @@ def _read_xml(draft: DraftCib, text: str) -> list[Element] | None:
 def _list_top_objects(element: Element) -> Iterable[Element]:
     for child in element.children:
         if child.tag in DEFAULTS_TAGS:
-            for each in child.all("meta_attributes"):
-                yield Element(child.tag, {}, (each,))
+            for nvset in child.all("meta_attributes"):
+                yield Element(child.tag, {}, (nvset,))
         elif child.tag in BY_TAG:
             yield child
         elif child.tag != "status":
@@ -169,22 +174,33 @@ def apply(
     """
     before = (draft.cib, dict(draft.changed), draft.removed)
     for is_node in (True, False):
-        chosen = [each for each in elements if (each.tag == "node") == is_node]
-        own = [item for item in replaced or [] if item.is_node == is_node]
-        if not _apply_kind(draft, chosen, own, is_node=is_node, merge=merge, only=only, xml=xml):
+        chosen = [incoming for incoming in elements if (incoming.tag == "node") == is_node]
+        existing = [item for item in replaced or [] if item.is_node == is_node]
+        if not _apply_kind(draft, chosen, existing, is_node=is_node, merge=merge, only=only, xml=xml):
             draft.cib, draft.changed, draft.removed = before
             return False
     return True
 
 
 def _apply_kind(
-    draft: DraftCib, elements: list[Element], own: list[CibObject], *, is_node: bool, merge: bool, only: bool, xml: bool
+    draft: DraftCib,
+    elements: list[Element],
+    existing: list[CibObject],
+    *,
+    is_node: bool,
+    merge: bool,
+    only: bool,
+    xml: bool,
 ) -> bool:
-    names = [get_object_id(each) for each in elements]
-    inner = {each.id for element in elements for each in element.walk() if each.tag in CHILD_TAGS} if xml else set()
-    doomed = [item for item in own if item.id not in names and item.id not in inner]
+    names = [get_object_id(incoming) for incoming in elements]
+    inner = (
+        {descendant.id for element in elements for descendant in element.walk() if descendant.tag in CHILD_TAGS}
+        if xml
+        else set()
+    )
+    doomed = [item for item in existing if item.id not in names and item.id not in inner]
     if only:
-        known = {item.id for item in draft.inventory.items if item.is_node == is_node} - {item.id for item in own}
+        known = {item.id for item in draft.inventory.items if item.is_node == is_node} - {item.id for item in existing}
         clash = [name for name in names if name in known]
         if clash:
             draft.messages.error(f"Elements {', '.join(clash)} already exist")
@@ -198,12 +214,12 @@ def _apply_kind(
     if not (delete(draft, first) and delete(draft, containers)):
         return False
     present = {item.id for item in draft.inventory.items if item.is_node == is_node}
-    fresh = [each for each in elements if get_object_id(each) not in present]
-    for each in sorted(fresh, key=lambda element: BY_TAG[element.tag].rank):
-        if not (_create_xml(draft, each) if xml else create_element(draft, each)):
+    fresh = [incoming for incoming in elements if get_object_id(incoming) not in present]
+    for incoming in sorted(fresh, key=lambda element: BY_TAG[element.tag].rank):
+        if not (_create_xml(draft, incoming) if xml else create_element(draft, incoming)):
             return False
-    for each in elements:
-        if get_object_id(each) in present and not _update(draft, each, is_node=is_node, merge=merge, xml=xml):
+    for incoming in elements:
+        if get_object_id(incoming) in present and not _update(draft, incoming, is_node=is_node, merge=merge, xml=xml):
             return False
     rest = [item.id for item in doomed if item.id not in (*first, *containers)]
     if not delete(draft, list(reversed(rest))):

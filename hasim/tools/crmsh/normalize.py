@@ -15,7 +15,7 @@ _DEFAULTS = {
 
 
 def normalize_element(element: Element) -> Element:
-    """The element without attributes that have the default value, and with the members of a container last."""
+    """Return the element without attributes that have the default value, and with the members of a container last."""
     children = [normalize_element(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)
@@ -26,9 +26,9 @@ def normalize_element(element: Element) -> Element:
 
 
 def normalize_for_storage(element: Element) -> Element:
-    """The element with the changes that crm makes to the whole configuration whenever it stores anything.
+    """Return the element with the changes that crm makes to the whole configuration whenever it stores anything.
 
-    crm puts the members of every container behind its sets of attributes, and removes the default type from expressions
+    crm puts the members of every container behind its attribute sets, and removes the default type from expressions
     of rules. An element that needs no change is returned as the same object.
     """
     children = [normalize_for_storage(child) for child in element.children]
@@ -42,7 +42,7 @@ def normalize_for_storage(element: Element) -> Element:
 
 
 def normalize_cibadmin_output(element: Element) -> Element:
-    """The element as crm reads it from the output of cibadmin, which does not preserve control characters in values."""
+    """Return the element as crm reads it from cibadmin, which does not preserve control characters."""
     values = {name: round_trip_value(value) for name, value in element.attributes.items() if not value.isprintable()}
     if values:
         element = element.with_attributes(values)
@@ -53,7 +53,7 @@ def normalize_cibadmin_output(element: Element) -> Element:
 
 
 def mark_comments(element: Element) -> Element:
-    """The object with its comments as crmsh keeps them.
+    """Return the object with its comments as crmsh keeps them.
 
     Each comment begins with a number sign. As in crm, comments behind the first element that is not the very first
     child are moved in front of that element.
@@ -62,7 +62,7 @@ def mark_comments(element: Element) -> Element:
 
 
 def _arrange_children(element: Element, depth: int) -> list[tuple[Element, str]]:
-    """The children of an object with marked and moved comments, each comment with the white space that follows it.
+    """Mark and reorder the comments among an object's children, pairing each with the white space after it.
 
     That white space is the one before the next element, or before the end of the object, in the original document.
     """
@@ -80,7 +80,7 @@ def _arrange_children(element: Element, depth: int) -> list[tuple[Element, str]]
             moved += [row] if first else []
         elif not first:
             first = index
-    kept = [row for row in rows if not any(row is each for each in moved)]
+    kept = [row for row in rows if not any(row is comment for comment in moved)]
     return [*kept[:first], *moved, *kept[first:]]
 
 
@@ -89,7 +89,7 @@ def _make_line_break(depth: int) -> str:
 
 
 def format_xml_lines(element: Element, depth: int) -> list[str]:
-    """An object as lines of XML. An element with a comment has no line breaks except after the comment.
+    """Return an object as lines of XML. An element with a comment has no line breaks except after the comment.
 
     `depth` is the object's depth in its document, which determines the white space after comments.
     """
@@ -98,17 +98,17 @@ def format_xml_lines(element: Element, depth: int) -> list[str]:
 
 
 def serialize_document(root: Element) -> str:
-    """The XML text of a CIB as crm writes it, with a final newline."""
+    """Return the XML text of a CIB as crm writes it, with a final newline."""
     return _escape_non_ascii(_format_pretty(root, 0, "", "")) + "\n"
 
 
 def _escape_non_ascii(text: str, form: str = "&#{};") -> str:
-    """The text with characters outside ASCII as references, by default decimal ones."""
+    """Return the text with characters outside ASCII as references, by default decimal ones."""
     return "".join(letter if letter.isascii() else form.format(ord(letter)) for letter in text)
 
 
 def _format_pretty(element: Element, depth: int, lead: str, object_tag: str) -> str:
-    if not any(each.tag == COMMENT_TAG for each in element.walk()):
+    if not any(descendant.tag == COMMENT_TAG for descendant in element.walk()):
         return "\n".join(lead + line for line in write_xml(element).rstrip("\n").split("\n"))
     opening, closing = _format_tags(element)
     rows = _format_rows(element, depth, object_tag)
@@ -121,7 +121,7 @@ def _format_pretty(element: Element, depth: int, lead: str, object_tag: str) -> 
 
 
 def _format_inline(element: Element, depth: int, object_tag: str) -> str:
-    """The element as XML without line breaks, except after comments."""
+    """Return the element as XML without line breaks, except after comments."""
     if element.tag == COMMENT_TAG:
         return f"<!--{element.text}-->"
     if not element.children:
@@ -150,7 +150,7 @@ def _format_rows(element: Element, depth: int, object_tag: str) -> list[tuple[El
 
 
 def _get_object_tag(parent: Element, child: Element) -> str:
-    """The tag of a child that is an object of the configuration, else an empty text."""
+    """Return the tag of a child that is an object of the configuration, else an empty string."""
     if parent.tag in DEFAULTS_TAGS or (child.tag in BY_TAG and child.tag not in DEFAULTS_TAGS):
         return child.tag
     return ""
@@ -161,17 +161,17 @@ def _mark_comment(text: str) -> str:
     return stripped if stripped.startswith("#") else f"# {stripped}"
 
 
-def is_equivalent(one: Element, other: Element) -> bool:
-    """Whether two elements are equivalent. The order of children matters only for primitives and in resource sets."""
-    if one.tag != other.tag or dict(one.attributes) != dict(other.attributes):
+def is_equivalent(first: Element, other: Element) -> bool:
+    """Return whether two elements are equivalent. Child order matters only for primitives and in resource sets."""
+    if first.tag != other.tag or dict(first.attributes) != dict(other.attributes):
         return False
-    if one.text.strip() != other.text.strip() or len(one.children) != len(other.children):
+    if first.text.strip() != other.text.strip() or len(first.children) != len(other.children):
         return False
-    ours, theirs = list(one.children), list(other.children)
-    if one.tag != "resource_set":
+    ours, theirs = list(first.children), list(other.children)
+    if first.tag != "resource_set":
         ours.sort(key=_sort_key)
         theirs.sort(key=_sort_key)
-    return all(is_equivalent(mine, yours) for mine, yours in zip(ours, theirs, strict=True))
+    return all(is_equivalent(left, yours) for left, yours in zip(ours, theirs, strict=True))
 
 
 def _sort_key(element: Element) -> str:

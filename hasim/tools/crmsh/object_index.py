@@ -14,7 +14,7 @@ from hasim.tools.crmsh.object_kinds import BY_TAG, CHILD_TAGS, CONTAINER_TAGS, D
 
 @dataclass(frozen=True, eq=False)
 class CibObject:
-    """One object. `element` is its XML element; for rsc_defaults and op_defaults the set of attributes inside.
+    """One object. `element` is its XML element; for rsc_defaults and op_defaults the attribute set inside.
 
     `path` has the elements around it, beginning with the configuration; `parent` is the resource that contains it.
     """
@@ -46,32 +46,32 @@ class CibObject:
 
 
 def list_cib_objects(configuration: Element) -> list[CibObject]:
-    """All objects sorted by the rank of their kind, within a rank in document order."""
+    """Return all objects sorted by the rank of their kind, within a rank in document order."""
     return sorted(_collect(configuration, (), None), key=lambda item: item.kind.rank)
 
 
 def _collect(parent: Element, path: tuple[Element, ...], container: CibObject | None) -> Iterator[CibObject]:
     for child in parent.children:
-        around = (*path, parent)
+        ancestors = (*path, parent)
         kind = BY_TAG.get(child.tag)
         inner = container
         if child.tag in DEFAULTS_TAGS and kind is not None:
-            for each in child.all("meta_attributes"):
-                yield CibObject(kind, each, (*around, child))
+            for nvset in child.all("meta_attributes"):
+                yield CibObject(kind, nvset, (*ancestors, child))
         elif kind is not None:
-            item = CibObject(kind, child, around, container if child.tag in CHILD_TAGS else None)
+            item = CibObject(kind, child, ancestors, container if child.tag in CHILD_TAGS else None)
             inner = item if child.tag in CONTAINER_TAGS else container
             yield item
-        yield from _collect(child, around, inner)
+        yield from _collect(child, ancestors, inner)
 
 
 def _get_names(item: CibObject) -> set[str]:
-    """The names by which an object can be found: its id, and for a node also its name."""
+    """Return the names by which an object can be found: its id, and for a node also its name."""
     return {item.id, item.element.get("uname") or item.id} if item.is_node else {item.id}
 
 
 _OBJECT = 10
-"""Steps that each object costs in the budget of an input, whenever a changed configuration is indexed."""
+"""The cost per object, in steps of the input's budget, of indexing a changed configuration."""
 
 
 class ObjectIndex:
@@ -87,31 +87,31 @@ class ObjectIndex:
                 self._named.setdefault(name, []).append(item)
 
     def find_matching(self, pattern: str) -> list[CibObject]:
-        """The objects whose id (for nodes: or name) matches a pattern with ``*`` and ``?``."""
+        """Return the objects whose id (for nodes: or name) matches a pattern with ``*`` and ``?``."""
         if not any(sign in pattern for sign in "*?["):
             return self._named.get(pattern, [])
         return [item for item in self.items if any(fnmatchcase(name, pattern) for name in _get_names(item))]
 
     def find(self, id_: str) -> CibObject | None:
-        """The object with this id; a node only if no other object has it."""
-        found = self.find_matching(id_)
-        return next((item for item in found if not item.is_node), found[0] if found else None)
+        """Return the object with this id; a node only if no other object has it."""
+        matches = self.find_matching(id_)
+        return next((item for item in matches if not item.is_node), matches[0] if matches else None)
 
     def find_resource(self, id_: str) -> CibObject | None:
-        """The object with this id, nodes excepted."""
+        """Return the object with this id, nodes excepted."""
         return next((item for item in self.find_matching(id_) if not item.is_node), None)
 
     def find_node(self, name: str) -> CibObject | None:
-        """The node with this name or id."""
+        """Return the node with this name or id."""
         return next((item for item in self.find_matching(name) if item.is_node), None)
 
     def select(self, *keywords: str) -> list[CibObject]:
-        """The objects of these kinds."""
+        """Return the objects of these kinds."""
         return [item for item in self.items if item.kind.keyword in keywords]
 
     def list_children(self, item: CibObject) -> list[CibObject]:
-        """The resources directly in a container."""
-        return [each for each in self.items if each.parent is item]
+        """Return the resources directly in a container."""
+        return [candidate for candidate in self.items if candidate.parent is item]
 
     @property
     def node_names(self) -> tuple[str, ...]:
@@ -124,15 +124,15 @@ class ObjectIndex:
         return frozenset(element.id for element in self.configuration.walk() if element.id)
 
     def copy_ids(self) -> set[str]:
-        """A new set of all ids in use, to which the caller may add."""
+        """Return a new set of all ids in use, to which the caller may add."""
         return set(self.known_ids)
 
     def has_id(self, id_: str) -> bool:
-        """Whether any element has that id."""
+        """Return whether any element has that id."""
         return id_ in self.known_ids
 
     def get_property(self, name: str) -> str | None:
-        """The value of a cluster property, from the first set that has it."""
+        """Return the value of a cluster property, from the first set that has it."""
         for item in self.select("property"):
             for pair in item.element.all("nvpair"):
                 if pair.get("name") == name:

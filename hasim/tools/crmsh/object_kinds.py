@@ -86,17 +86,17 @@ ID_SUFFIXES = {
 
 
 def is_container(element: Element) -> bool:
-    """Whether the element is a resource that contains resources."""
+    """Return whether the element is a resource that contains resources."""
     return element.tag in CONTAINER_TAGS
 
 
 def list_child_resources(element: Element) -> list[Element]:
-    """The resources directly in a container."""
+    """Return the resources directly in a container."""
     return element.all(*CHILD_TAGS)
 
 
 def is_promotable(element: Element) -> bool:
-    """Whether a clone is promotable. As in crm, only its first set of meta-attributes counts."""
+    """Return whether a clone is promotable. As in crm, only its first set of meta-attributes counts."""
     if element.tag == "master":
         return True
     meta = element.first("meta_attributes")

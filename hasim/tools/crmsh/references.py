@@ -12,16 +12,16 @@ _NOT = ("no", "false", "off", "0")
 
 
 def _list_set_members(constraint: Element) -> list[Element]:
-    return [member for each in constraint.all("resource_set") for member in each.all("resource_ref")]
+    return [member for resource_set in constraint.all("resource_set") for member in resource_set.all("resource_ref")]
 
 
 def is_simple(constraint: Element) -> bool:
-    """Whether a constraint has no resource sets."""
+    """Return whether a constraint has no resource sets."""
     return not _list_set_members(constraint)
 
 
 def list_referenced_resources(constraint: Element) -> list[str]:
-    """The ids of the resources that a constraint names."""
+    """Return the ids of the resources that a constraint names."""
     if constraint.tag not in CONSTRAINT_TAGS:
         return []
     if constraint.tag == "rsc_location" and constraint.get("rsc"):
@@ -29,26 +29,28 @@ def list_referenced_resources(constraint: Element) -> list[str]:
     if _list_set_members(constraint):
         return [member.id for member in _list_set_members(constraint)]
     names = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("first", "then"), "rsc_ticket": ("rsc",)}
-    found = (constraint.get(name) for name in names.get(constraint.tag, ()))
-    return [each for each in found if each is not None]
+    resource_ids = (constraint.get(name) for name in names.get(constraint.tag, ()))
+    return [resource_id for resource_id in resource_ids if resource_id is not None]
 
 
 def refers_to(constraint: Element, resource: str) -> bool:
-    """Whether a constraint names a resource."""
-    own = any(constraint.get(name) == resource for name in CONSTRAINT_REFERENCES)
+    """Return whether a constraint names a resource."""
+    directly = any(constraint.get(name) == resource for name in CONSTRAINT_REFERENCES)
     return constraint.tag in CONSTRAINT_TAGS and (
-        own or any(each.id == resource for each in _list_set_members(constraint))
+        directly or any(reference.id == resource for reference in _list_set_members(constraint))
     )
 
 
 def rename_reference(constraint: Element, old: str, new: str) -> Element:
-    """The constraint with the resource `old` replaced by `new`; in sets duplicates are removed."""
+    """Return the constraint with the resource `old` replaced by `new`; in sets duplicates are removed."""
     names = [name for name in CONSTRAINT_REFERENCES if constraint.get(name) == old]
     if names:
         return constraint.with_attributes(dict.fromkeys(names, new))
     if not any(member.id == old for member in _list_set_members(constraint)):
         return constraint
-    changed = _map_set_members(constraint, lambda each: [each.with_attributes({"id": new}) if each.id == old else each])
+    changed = _map_set_members(
+        constraint, lambda reference: [reference.with_attributes({"id": new}) if reference.id == old else reference]
+    )
     left = [member.id for member in _list_set_members(changed)]
     if len(left) != len(set(left)):
         changed = _remove_duplicates(changed)
@@ -60,14 +62,18 @@ def _map_set_members(constraint: Element, change: Callable[[Element], list[Eleme
     for child in constraint.children:
         if child.tag == "resource_set":
             child = child.with_children(
-                [new for each in child.children for new in (change(each) if each.tag == "resource_ref" else [each])]
+                [
+                    new
+                    for reference in child.children
+                    for new in (change(reference) if reference.tag == "resource_ref" else [reference])
+                ]
             )
         children.append(child)
     return constraint.with_children(children)
 
 
 def _remove_duplicates(constraint: Element) -> Element:
-    """The constraint with each resource only at its last position in the sets."""
+    """Return the constraint with each resource only at its last position in the sets."""
     counts: dict[str, int] = {}
     for member in _list_set_members(constraint):
         counts[member.id] = counts.get(member.id, 0) + 1
@@ -80,7 +86,7 @@ def _remove_duplicates(constraint: Element) -> Element:
 
 
 def remove_reference(constraint: Element, resource: str) -> Element:
-    """The constraint without a resource. If two resources are left in ordered sets, they are written without sets."""
+    """Remove a resource from a constraint. If two resources remain in ordered sets, the sets are flattened."""
     names = [name for name in CONSTRAINT_REFERENCES if constraint.get(name) == resource]
     if names:
         return constraint.with_attributes(dict.fromkeys(names))
@@ -90,33 +96,33 @@ def remove_reference(constraint: Element, resource: str) -> Element:
     kept = [child for child in changed.children if child.tag != "resource_set" or child.first("resource_ref")]
     changed = changed.with_children(kept)
     unordered = any(
-        (each.get("sequential") or "").lower() in _NOT and len(each.all("resource_ref")) > 1
-        for each in changed.all("resource_set")
+        (resource_set.get("sequential") or "").lower() in _NOT and len(resource_set.all("resource_ref")) > 1
+        for resource_set in changed.all("resource_set")
     )
     return _flatten_sets(changed) if len(_list_set_members(changed)) == 2 and not unordered else changed
 
 
 def _flatten_sets(constraint: Element) -> Element:
-    """The constraint on the two resources of its sets, written without sets.
+    """Return the constraint on the two resources of its sets, written without sets.
 
     In a colocation they are swapped if they are in a single set, because there the second resource depends on the
     first.
     """
     sets = constraint.all("resource_set")
-    pairs = [(member, each) for each in sets for member in each.all("resource_ref")]
+    pairs = [(member, resource_set) for resource_set in sets for member in resource_set.all("resource_ref")]
     names = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("first", "then")}.get(constraint.tag)
-    if names is None or any((each.get("require-all") or "").lower() in _NOT for each in sets):
+    if names is None or any((resource_set.get("require-all") or "").lower() in _NOT for resource_set in sets):
         return constraint.with_children(
             [
-                each.with_attributes({"sequential": None}) if each.tag == "resource_set" else each
-                for each in constraint.children
+                child.with_attributes({"sequential": None}) if child.tag == "resource_set" else child
+                for child in constraint.children
             ]
         )
     suffix = "action" if constraint.tag == "rsc_order" else "role"
     attributes: dict[str, str] = {}
-    for name, (member, each) in zip(names, pairs, strict=True):
+    for name, (member, resource_set) in zip(names, pairs, strict=True):
         attributes[name] = member.id
-        detail = each.get(suffix)
+        detail = resource_set.get(suffix)
         if detail:
             attributes[f"{name}-{suffix}"] = detail
     if len(sets) == 1 and constraint.tag == "rsc_colocation":
@@ -125,7 +131,7 @@ def _flatten_sets(constraint: Element) -> Element:
 
 
 def is_degenerate(constraint: Element, resource: str) -> bool:
-    """Whether a constraint has no effect: too few resources are left, or `resource` is related to itself."""
+    """Return whether a constraint has no effect: too few resources are left, or `resource` is related to itself."""
     alone = constraint.tag in ("rsc_location", "rsc_ticket")
     members = _list_set_members(constraint)
     if members:
@@ -137,26 +143,26 @@ def is_degenerate(constraint: Element, resource: str) -> bool:
 
 
 def resolve_members(container: Element, find: Callable[[str], Element | None]) -> tuple[Element, list[str]]:
-    """The container with references replaced by its members, and the ids of members that do not exist."""
+    """Return the container with references replaced by its members, and the ids of members that do not exist."""
     children: list[Element] = []
     missing: list[str] = []
     for child in container.children:
         if child.tag != REFERENCE_TAG:
             children.append(child)
             continue
-        found = find(child.id)
-        if found is None:
+        resolved = find(child.id)
+        if resolved is None:
             missing.append(child.id)
         else:
-            children.append(found)
+            children.append(resolved)
     return container.with_children(children), missing
 
 
-def resolve_set_ids(element: Element, around: ParseContext) -> Element:
-    """The element with every id-ref that names an object changed to the id of that object's set."""
+def resolve_set_ids(element: Element, context: ParseContext) -> Element:
+    """Return the element with every id-ref that names an object changed to the id of that object's set."""
     id_ref = element.get("id-ref")
     if id_ref is not None:
-        element = element.with_attributes({"id-ref": around.resolve_set(element.tag, id_ref)})
+        element = element.with_attributes({"id-ref": context.resolve_set(element.tag, id_ref)})
     if not element.children:
         return element
-    return element.with_children([resolve_set_ids(child, around) for child in element.children])
+    return element.with_children([resolve_set_ids(child, context) for child in element.children])

@@ -94,7 +94,7 @@ class CibSchema:
         return self.version >= (2, 0)
 
     def get_allowed_values(self, attribute: str) -> tuple[str, ...]:
-        """The possible values of an operation's attribute; empty if any value is allowed."""
+        """Return the possible values of an operation's attribute; empty if any value is allowed."""
         if attribute == "role":
             return self.roles
         if attribute == "requires" and self.version < (3, 0):
@@ -106,7 +106,7 @@ class CibSchema:
         return ()
 
     def has_tag(self, tag: str) -> bool:
-        """Whether this version has objects with this tag."""
+        """Return whether this version has objects with this tag."""
         if tag == "acl_user" and self.version >= (2, 0):
             return False
         return self.version >= _FIRST_VERSION.get(tag, (0, 0))

@@ -38,22 +38,24 @@ def check_objects(
     checker = ObjectValidator(draft, messages, default_timeout)
     items = [item for item in draft.inventory.items if (item.is_node, item.id) in chosen]
     worst = checker.check_unique_parameters([item for item in items if item.kind.keyword == "primitive"])
-    for item in sorted(items, key=lambda each: each.id):
+    for item in sorted(items, key=lambda item: item.id):
         worst = max(worst, checker.check(item))
     return worst
 
 
 def expand_template(draft: DraftCib, primitive: Element) -> Element | None:
-    """A primitive merged with its template; None if that template does not exist."""
+    """Return a primitive merged with its template; None if that template does not exist."""
     name = primitive.get("template")
     if not name:
         return primitive
-    found = draft.find_element(name)
-    if found is None:
+    template = draft.find_element(name)
+    if template is None:
         return None
-    whole = merge_elements(merge_elements(Element(primitive.tag), found), primitive)
-    agent_attributes = {each: found.get(each) for each in ("class", "provider", "type") if found.get(each)}
-    return whole.with_attributes({**primitive.attributes, **agent_attributes})
+    expanded = merge_elements(merge_elements(Element(primitive.tag), template), primitive)
+    agent_attributes = {
+        attribute: template.get(attribute) for attribute in ("class", "provider", "type") if template.get(attribute)
+    }
+    return expanded.with_attributes({**primitive.attributes, **agent_attributes})
 
 
 class ObjectValidator:
@@ -84,8 +86,8 @@ class ObjectValidator:
 
     def check(self, item: CibObject) -> int:
         """Check one object and return the result."""
-        found = self.checks.get(item.kind.keyword)
-        return found(item) if found is not None else 0
+        validator = self.checks.get(item.kind.keyword)
+        return validator(item) if validator is not None else 0
 
     def warn(self, text: str) -> int:
         """Add a warning, and return 1."""
@@ -93,14 +95,14 @@ class ObjectValidator:
         return 1
 
     def find_agent(self, element: Element) -> AgentMetadata | None:
-        """The agent of a primitive. If it is not installed, adds an error and returns None."""
+        """Return the agent of a primitive. If it is not installed, adds an error and returns None."""
         name = get_agent_name(element)
-        found = get_agent(name)
-        if found is None:
+        metadata = get_agent(name)
+        if metadata is None:
             old = self.draft.dialect.has_crmsh_2
             problem = "could not parse meta-data: " if old else "got no meta-data, does this RA exist?"
             self.messages.error(f"{name}: {problem}")
-        return found
+        return metadata
 
     def check_unique_parameters(self, primitives: list[CibObject]) -> int:
         """Check that no two resources have the same value of a unique parameter, if one of them is in `primitives`."""
@@ -118,34 +120,36 @@ class ObjectValidator:
         return worst
 
     def _record_unique(self, item: CibObject, users: dict[tuple[str, str, str], list[str]]) -> None:
-        whole = expand_template(self.draft, item.element)
-        known = self.find_agent(whole) if whole is not None else None
-        if whole is None or known is None:
+        expanded = expand_template(self.draft, item.element)
+        known = self.find_agent(expanded) if expanded is not None else None
+        if expanded is None or known is None:
             return
-        own = get_agent_name(item.element)
-        for pair in (pair for each in whole.all("instance_attributes") for pair in each.all("nvpair")):
+        agent_name = get_agent_name(item.element)
+        for pair in (pair for nvset in expanded.all("instance_attributes") for pair in nvset.all("nvpair")):
             name, value = pair.get("name") or "", pair.get("value")
             if value is not None and name in known.parameters and known.parameters[name].unique:
-                users.setdefault((own, name, value), []).append(item.id)
+                users.setdefault((agent_name, name, value), []).append(item.id)
 
     def _check_primitive(self, item: CibObject) -> int:
         worst = self._check_meta(item, RESOURCE_META)
-        whole = expand_template(self.draft, item.element)
-        if whole is None:
+        expanded = expand_template(self.draft, item.element)
+        if expanded is None:
             self.messages.error(f"{item.element.get('template')}: no such resource template")
             return 2
-        known = self.find_agent(whole)
+        known = self.find_agent(expanded)
         if known is None:
             if (self.draft.inventory.get_property("symmetric-cluster") or "true") != "true":
                 return worst
-            self.messages.error(f"{get_agent_name(whole)}: no such resource agent")
+            self.messages.error(f"{get_agent_name(expanded)}: no such resource agent")
             return 2
-        worst = max(worst, self._check_operations(item.id, whole, known))
+        worst = max(worst, self._check_operations(item.id, expanded, known))
         worst = max(worst, self._check_operation_values(item))
-        return max(worst, self._check_parameters(item, whole, known))
+        return max(worst, self._check_parameters(item, expanded, known))
 
     def _check_meta(self, item: CibObject, known: Collection[str]) -> int:
-        return max((self._check_names(item.id, each, known) for each in item.element.all("meta_attributes")), default=0)
+        return max(
+            (self._check_names(item.id, nvset, known) for nvset in item.element.all("meta_attributes")), default=0
+        )
 
     def _check_names(self, id_: str, attributes: Element, known: Collection[str]) -> int:
         worst = 0
@@ -155,10 +159,10 @@ class ObjectValidator:
                 worst = self.warn(f"{id_}: unknown attribute '{name}'")
         return worst
 
-    def _check_operations(self, id_: str, whole: Element, known: AgentMetadata) -> int:
+    def _check_operations(self, id_: str, expanded: Element, known: AgentMetadata) -> int:
         monitors: list[Mapping[str, str]] = []
         others: dict[str, Mapping[str, str]] = {}
-        for operation in (op for op in whole.walk() if op.tag == "op"):
+        for operation in (op for op in expanded.walk() if op.tag == "op"):
             name = operation.get("name") or ""
             given = {key: value for key, value in operation.attributes.items() if key not in ("id", "name")}
             if name == "monitor":
@@ -168,19 +172,19 @@ class ObjectValidator:
         if known.class_ != "stonith":
             others = {**others, **{name: {} for name in ("start", "stop") if name not in others}}
         worst = max(self._check_monitor_intervals(id_, monitors, known), 0)
-        for own in monitors:
-            advised = known.get_advised("monitor", "timeout", own.get("role"), own.get("depth"))
-            worst = max(worst, self._check_timeout(id_, "monitor", own, advised))
-        for name, own in others.items():
-            worst = max(worst, self._check_operation(id_, name, own, known))
+        for values in monitors:
+            advised = known.get_advised("monitor", "timeout", values.get("role"), values.get("depth"))
+            worst = max(worst, self._check_timeout(id_, "monitor", values, advised))
+        for name, values in others.items():
+            worst = max(worst, self._check_operation(id_, name, values, known))
         return worst
 
     def _check_monitor_intervals(self, id_: str, monitors: list[Mapping[str, str]], known: AgentMetadata) -> int:
         seen: set[int] = set()
         worst = 0
-        for own in monitors:
-            advised = known.get_advised("monitor", "interval", own.get("role"), own.get("depth"))
-            interval = parse_milliseconds(own.get("interval"))
+        for values in monitors:
+            advised = known.get_advised("monitor", "interval", values.get("role"), values.get("depth"))
+            interval = parse_milliseconds(values.get("interval"))
             if interval == 0:
                 worst = self.warn(f"{id_}: interval in monitor should be larger than 0, advised is {advised}")
             elif interval in seen:
@@ -188,18 +192,18 @@ class ObjectValidator:
             seen.add(interval)
         return worst
 
-    def _check_operation(self, id_: str, name: str, own: Mapping[str, str], known: AgentMetadata) -> int:
+    def _check_operation(self, id_: str, name: str, values: Mapping[str, str], known: AgentMetadata) -> int:
         if known.class_ == "stonith" and name in ("start", "stop"):
             return 0
-        if not any(each.name == name for each in known.actions):
+        if not any(action.name == name for action in known.actions):
             return self.warn(f"{id_}: action '{name}' not found in Resource Agent meta-data")
         worst = 0
-        if name in NO_INTERVAL and "interval" in own and parse_milliseconds(own["interval"]) != 0:
-            worst = self.warn(f"{id_}: Specified interval for {name} is {own['interval']}, it must be 0")
-        return max(worst, self._check_timeout(id_, name, own, known.get_advised(name, "timeout")))
+        if name in NO_INTERVAL and "interval" in values and parse_milliseconds(values["interval"]) != 0:
+            worst = self.warn(f"{id_}: Specified interval for {name} is {values['interval']}, it must be 0")
+        return max(worst, self._check_timeout(id_, name, values, known.get_advised(name, "timeout")))
 
-    def _check_timeout(self, id_: str, name: str, own: Mapping[str, str], advised: str | None) -> int:
-        specified = own.get("timeout")
+    def _check_timeout(self, id_: str, name: str, values: Mapping[str, str], advised: str | None) -> int:
+        specified = values.get("timeout")
         timeout = specified if specified is not None else self._get_default_timeout()
         if not timeout or parse_milliseconds(advised) <= parse_milliseconds(timeout):
             return 0
@@ -215,20 +219,22 @@ class ObjectValidator:
 
     def _check_operation_values(self, item: CibObject) -> int:
         worst = 0
-        for operation in (op for each in item.element.all("operations") for op in each.all("op")):
+        for operation in (op for block in item.element.all("operations") for op in block.all("op")):
             for name, value in operation.attributes.items():
                 known = self.draft.schema.get_allowed_values(name)
                 if known and value not in known:
-                    own = operation.get("name")
-                    worst = self.warn(f"{item.id}: op '{own}' attribute '{name}' value '{value}' not recognized")
+                    operation_name = operation.get("name")
+                    worst = self.warn(
+                        f"{item.id}: op '{operation_name}' attribute '{name}' value '{value}' not recognized"
+                    )
         return worst
 
-    def _check_parameters(self, item: CibObject, whole: Element, known: AgentMetadata) -> int:
-        pairs = [pair for each in whole.all("instance_attributes") for pair in each.all("nvpair")]
+    def _check_parameters(self, item: CibObject, expanded: Element, known: AgentMetadata) -> int:
+        pairs = [pair for nvset in expanded.all("instance_attributes") for pair in nvset.all("nvpair")]
         given = list(dict.fromkeys(pair.get("name") or "" for pair in pairs if pair.get("name") is not None))
         worst = 0
         fence_agent = known.class_ == "stonith" and known.name.split(":", 1)[1].startswith(("fence_", "rhcs/"))
-        required = [each.name for each in known.parameters.values() if each.required]
+        required = [parameter.name for parameter in known.parameters.values() if parameter.required]
         for name in required if item.kind.keyword == "primitive" else []:
             if name not in given and not (fence_agent and name in _AUTOMATIC):
                 self.messages.error(f'{item.id}: required parameter "{name}" not defined')
@@ -240,16 +246,16 @@ class ObjectValidator:
         return worst
 
     def _check_container(self, item: CibObject) -> int:
-        own = {"group": GROUP_META, "clone": CLONE_META, "ms": (*CLONE_META, *MASTER_META)}[item.kind.keyword]
-        return self._check_meta(item, (*RESOURCE_META, *own))
+        allowed = {"group": GROUP_META, "clone": CLONE_META, "ms": (*CLONE_META, *MASTER_META)}[item.kind.keyword]
+        return self._check_meta(item, (*RESOURCE_META, *allowed))
 
     def _is_node(self, name: str) -> bool:
-        return name.lower() in (each.lower() for each in self.draft.inventory.node_names)
+        return name.lower() in (node_name.lower() for node_name in self.draft.inventory.node_names)
 
     def _check_location(self, item: CibObject) -> int:
         element = item.element
         worst = 0
-        expressions = [each for rule in element.all("rule") for each in rule.all("expression")]
+        expressions = [expression for rule in element.all("rule") for expression in rule.all("expression")]
         pattern = element.get("rsc-pattern")
         if element.get("node") and not self._is_node(element.get("node") or ""):
             worst = self.warn(f"{item.id}: referenced node {element.get('node')} does not exist")
@@ -258,7 +264,7 @@ class ObjectValidator:
                 re.compile(pattern)
             except re.error as error:
                 worst = self.warn(f"{item.id}: '{pattern}' may not be a valid regular expression ({error})")
-        named = [each.get("value") for each in expressions if each.get("attribute") == "#uname"]
+        named = [expression.get("value") for expression in expressions if expression.get("attribute") == "#uname"]
         for name in named:
             if name and not self._is_node(name):
                 worst = self.warn(f"{item.id}: referenced node {name} does not exist")
@@ -294,14 +300,14 @@ class ObjectValidator:
         for target in (level.get("target") for level in levels):
             if target is not None and not self._is_node(target):
                 worst = self.warn(f"{item.id}: target {target} not a node")
-        for device in (each for level in levels for each in (level.get("devices") or "").split(",")):
-            found = self.draft.inventory.find(device)
-            if found is None:
+        for device in (name for level in levels for name in (level.get("devices") or "").split(",")):
+            device_item = self.draft.inventory.find(device)
+            if device_item is None:
                 worst = self.warn(f"{item.id}: resource {device} does not exist")
-            elif not self._is_fence_device(found):
+            elif not self._is_fence_device(device_item):
                 worst = self.warn(f"{item.id}: {device} not a stonith resource")
         return worst
 
     def _is_fence_device(self, item: CibObject) -> bool:
-        whole = expand_template(self.draft, item.element) if item.kind.keyword == "primitive" else None
-        return whole is not None and whole.get("class") == "stonith"
+        expanded = expand_template(self.draft, item.element) if item.kind.keyword == "primitive" else None
+        return expanded is not None and expanded.get("class") == "stonith"

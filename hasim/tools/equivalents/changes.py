@@ -1,4 +1,4 @@
-"""The kinds of change that can lie between two configurations, each of which a command can make.
+"""The types of configuration change, each of which corresponds to a command.
 
 Each change can be applied to a CIB, so that the effect of its commands is known in advance.
 """
@@ -27,7 +27,7 @@ __all__ = [
 
 
 class ValueKind(Enum):
-    """What a named value is; the value of each member is (section, tag of the sets that hold it)."""
+    """The kind of an attribute, as (CIB section, tag of its attribute sets)."""
 
     PROPERTY = ("crm_config", "cluster_property_set")
     RSC_DEFAULT = ("rsc_defaults", "meta_attributes")
@@ -51,7 +51,7 @@ class ValueKind(Enum):
 
 @dataclass(frozen=True, slots=True)
 class ValueChange:
-    """A named value is set, or deleted if `new` is None.
+    """An attribute is set, or deleted if `new` is None.
 
     `owner` is the id of the node or resource, empty for properties and defaults. `set_id` is the id of the set that
     has the value or, for a new one, of the first set of its kind; empty if there is none.
@@ -65,24 +65,24 @@ class ValueChange:
     set_id: str = ""
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         holder = find_value_owner(cib, self.kind, self.owner)
         if holder is None:
             cib = cib.with_section(Element(self.kind.section))
             holder = cib.section(self.kind.section)
         if self.new is None:
-            found = find_pairs(holder, self.kind.set_tag, self.name)
-            return delete_pair(cib, found[0]) if found else cib
+            pairs = find_pairs(holder, self.kind.set_tag, self.name)
+            return delete_pair(cib, pairs[0]) if pairs else cib
         set_id = self.set_id or f"{self.owner or self.kind.section}-{self.kind.set_tag}"
         return set_pair(cib, holder, self.kind.set_tag, self.name, self.new, set_id=set_id)[0]
 
 
 def find_value_owner(cib: Cib, kind: ValueKind, owner: str) -> Element | None:
-    """The element that contains the sets for this kind of value; None if there is none."""
+    """Return the element that contains the sets for this kind of value; None if there is none."""
     if kind.section == "nodes":
         return next((node for node in cib.nodes.all("node") if node.id == owner), None)
     if owner:
-        return next((each for each in cib.resources.walk() if each.id == owner), None)
+        return next((descendant for descendant in cib.resources.walk() if descendant.id == owner), None)
     return cib.configuration.first(kind.section)
 
 
@@ -95,11 +95,11 @@ class OperationChange:
     new: Element | None
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         resource = find_value_owner(cib, ValueKind.META, self.resource)
         assert resource is not None
         if self.old is not None:
-            return cib.edit(next(each for each in resource.walk() if each is self.old), self.new)
+            return cib.edit(next(descendant for descendant in resource.walk() if descendant is self.old), self.new)
         assert self.new is not None
         operations = resource.first("operations")
         if operations is None:
@@ -115,7 +115,7 @@ class ObjectCreation:
     element: Element
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         return cib.with_section(cib.section(self.section).with_child(self.element))
 
 
@@ -127,8 +127,10 @@ class ObjectDeletion:
     element: Element
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
-        present = next(each for each in cib.section(self.section).children if each.id == self.element.id)
+        """Return the CIB after this change."""
+        present = next(
+            descendant for descendant in cib.section(self.section).children if descendant.id == self.element.id
+        )
         return cib.edit(present, None)
 
 
@@ -140,7 +142,7 @@ class ConstraintClearing:
     elements: tuple[Element, ...]
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         for element in self.elements:
             cib = ObjectDeletion("constraints", element).apply(cib)
         return cib
@@ -155,9 +157,13 @@ class ObjectReplacement:
     new: Element
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         section = cib.section(self.section)
-        present = next(each for each in section.walk() if each.tag == self.old.tag and each.id == self.old.id)
+        present = next(
+            descendant
+            for descendant in section.walk()
+            if descendant.tag == self.old.tag and descendant.id == self.old.id
+        )
         return cib.edit(present, self.new)
 
 
@@ -168,9 +174,9 @@ class ContainerCreation:
     element: Element
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         inside = {child.id for child in self.element.children}
-        kept = [each for each in cib.resources.children if each.id not in inside]
+        kept = [descendant for descendant in cib.resources.children if descendant.id not in inside]
         return cib.with_section(cib.resources.with_children([*kept, self.element]))
 
 
@@ -182,12 +188,12 @@ class ContainerRemoval:
     at_end: bool = False
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         members = self.element.all("primitive", "group")
         children: list[Element] = []
-        for each in cib.resources.children:
-            if each.id != self.element.id:
-                children.append(each)
+        for descendant in cib.resources.children:
+            if descendant.id != self.element.id:
+                children.append(descendant)
             elif not self.at_end:
                 children += members
         return cib.with_section(cib.resources.with_children([*children, *(members if self.at_end else ())]))
@@ -201,7 +207,7 @@ class SectionReplacement:
     new: Element | None
 
     def apply(self, cib: Cib) -> Cib:
-        """The CIB after this change."""
+        """Return the CIB after this change."""
         if self.new is not None:
             return cib.with_section(self.new)
         return cib.with_section(Element(self.name))

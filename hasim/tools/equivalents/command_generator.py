@@ -1,4 +1,4 @@
-"""The base class of all languages: it turns a list of changes into commands, one change after the other."""
+"""The base class that translates configuration changes into commands."""
 
 from __future__ import annotations
 
@@ -28,24 +28,24 @@ class CommandGenerator(ABC):
 
     def __init__(self, before: Cib) -> None:
         self.cib = before
-        """The present configuration: `before` with all changes applied for which commands were made."""
+        """The current configuration: `before` with all changes applied for which commands were made."""
 
     def generate_all(self, changes: Sequence[Change]) -> list[ShellCommand]:
-        """The commands for a list of changes that are made one after the other."""
-        said: list[ShellCommand] = []
+        """Return the commands for a list of changes that are made one after the other."""
+        commands: list[ShellCommand] = []
         superfluous = self.find_redundant(changes)
         for change in changes:
             if change not in superfluous:
-                said += self.generate(change)
+                commands += self.generate(change)
             self.cib = change.apply(self.cib)
-        return said
+        return commands
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
-        """Those of the changes that need no command, because the commands for the others make them too."""
+        """Return those of the changes that need no command, because the commands for the others make them too."""
         return ()
 
     def generate(self, change: Change) -> list[ShellCommand]:
-        """The commands that make one change to the present configuration."""
+        """Return the commands that make one change to the current configuration."""
         match change:
             case ValueChange():
                 return self._change_value(change)
@@ -67,41 +67,41 @@ class CommandGenerator(ABC):
                 return self._replace_section(change)
 
     def get_resource(self, id: str) -> Element:
-        """The resource with this id in the present configuration."""
-        return next(each for each in self.cib.resources.walk() if each.id == id)
+        """Return the resource with this id in the current configuration."""
+        return next(descendant for descendant in self.cib.resources.walk() if descendant.id == id)
 
     @abstractmethod
     def _change_value(self, change: ValueChange) -> list[ShellCommand]:
-        """Commands that set or delete a named value."""
+        """Generate the commands that set or delete an attribute."""
 
     @abstractmethod
     def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
-        """Commands that add, change or delete an operation of a resource."""
+        """Generate the commands that add, change or delete an operation."""
 
     @abstractmethod
     def _create(self, change: ObjectCreation) -> list[ShellCommand]:
-        """Commands that create an object."""
+        """Generate the commands that create an object."""
 
     @abstractmethod
     def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
-        """Commands that delete an object."""
+        """Generate the commands that delete an object."""
 
     @abstractmethod
     def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
-        """Commands that delete the constraints which moving and banning a resource created."""
+        """Generate the commands that clear the move and ban constraints of a resource."""
 
     @abstractmethod
     def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
-        """Commands that replace an object by another one with the same id."""
+        """Generate the commands that replace an object, keeping its id."""
 
     @abstractmethod
     def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
-        """Commands that put existing resources into a new group or clone."""
+        """Generate the commands that put existing resources into a new group or clone."""
 
     @abstractmethod
     def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
-        """Commands that dissolve a group or clone and keep its members."""
+        """Generate the commands that dissolve a group or clone and keep its members."""
 
     @abstractmethod
     def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
-        """Commands that replace a whole section."""
+        """Generate the commands that replace a whole section."""

@@ -53,14 +53,14 @@ class CrmGenerator(HighLevelGenerator):
     WRITTEN = _WRITTEN
 
     def _is_referenced(self, ids: Set[str]) -> bool:
-        """Whether a constraint or tag refers to one of these resources.
+        """Return whether a constraint or tag refers to one of these resources.
 
         crm would change such a reference, to a member's container for example.
         """
         names = ("rsc", "with-rsc", "first", "then")
-        parts = [each for section in ("constraints", "tags") for each in self.cib.section(section).walk()]
-        return any({each.get(name) for name in names} & ids for each in parts) or any(
-            each.tag in ("resource_ref", "obj_ref") and each.id in ids for each in parts
+        parts = [descendant for section in ("constraints", "tags") for descendant in self.cib.section(section).walk()]
+        return any({descendant.get(name) for name in names} & ids for descendant in parts) or any(
+            descendant.tag in ("resource_ref", "obj_ref") and descendant.id in ids for descendant in parts
         )
 
     def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
@@ -112,7 +112,7 @@ class CrmGenerator(HighLevelGenerator):
         return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
     def _find_meta_verb(self, change: ValueChange) -> str:
-        """The verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
+        """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
         if change.kind is not ValueKind.META:
             return ""
         value = change.new
@@ -136,35 +136,41 @@ class CrmGenerator(HighLevelGenerator):
         if old.id != f"{change.resource}-{task}-{interval}":
             path = f"{change.resource}.{task}"
             resource = self.get_resource(change.resource)
-            if sum(each.tag == "op" and each.get("name") == task for each in resource.walk()) != 1:
+            if sum(descendant.tag == "op" and descendant.get("name") == task for descendant in resource.walk()) != 1:
                 return self._fall_back(change)
         else:
             path = f"{change.resource}.{task}.{interval}"
         return [make_command("crm", "configure", "set", f"{path}.{name}", text) for name, text in changed.items()]
 
     def _create(self, change: ObjectCreation) -> list[ShellCommand]:
-        made = match_move_or_ban(self.cib, change)
-        if made is not None:
-            verb, resource, node = made
-            there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
-            return [make_command("crm", "resource", verb, resource, node, *(["force"] if there else []))]
+        move_or_ban = match_move_or_ban(self.cib, change)
+        if move_or_ban is not None:
+            verb, resource, node = move_or_ban
+            already_there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
+            return [make_command("crm", "resource", verb, resource, node, *(["force"] if already_there else []))]
         if change.section == "fencing-topology":
             return self._fall_back(change)
-        inner = [each for each in reversed(list(change.element.walk())) if each.tag in ("primitive", "group")]
-        parts = sorted(inner, key=lambda each: each.tag != "primitive")
-        own = [] if change.element in parts else [change.element]
-        order = [each for each in change.element.walk() if each in parts and each.tag == "primitive"]
-        order += [each for each in parts if each.tag == "group"]
-        return [self._format_statement(each) for each in (*order, *own)]
+        inner = [
+            descendant
+            for descendant in reversed(list(change.element.walk()))
+            if descendant.tag in ("primitive", "group")
+        ]
+        parts = sorted(inner, key=lambda descendant: descendant.tag != "primitive")
+        outer = [] if change.element in parts else [change.element]
+        order = [
+            descendant for descendant in change.element.walk() if descendant in parts and descendant.tag == "primitive"
+        ]
+        order += [descendant for descendant in parts if descendant.tag == "group"]
+        return [self._format_statement(descendant) for descendant in (*order, *outer)]
 
     def _format_statement(self, element: Element) -> ShellCommand:
-        """The `crm configure` statement that creates an element; as XML, and not native, if crm has no words for it."""
+        """Generate the `crm configure` statement for an element, or non-native XML if there is no syntax for it."""
         section = _SECTIONS.get(element.tag, "resources")
         holder = Element(section, {}, (element,)) if section != element.tag else element
         configuration = Element("configuration", {}, tuple({"nodes": self.cib.nodes, section: holder}.values()))
         presenter = ConfigFormatter(configuration, CibSchema(self.cib.root.get("validate-with") or ""))
         item = next(
-            each for each in presenter.inventory.items if each.element.tag == element.tag and _is(each.id, element)
+            item for item in presenter.inventory.items if item.element.tag == element.tag and _is(item.id, element)
         )
         text = presenter.format_object(item, broken=False)
         if text.startswith("xml "):
@@ -174,7 +180,7 @@ class CrmGenerator(HighLevelGenerator):
     def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
         if change.section in ("fencing-topology", "nodes"):
             return self._fall_back(change)
-        members = [each.id for each in change.element.walk() if each.tag in ("primitive", "group")]
+        members = [descendant.id for descendant in change.element.walk() if descendant.tag in ("primitive", "group")]
         return [make_command("crm", "configure", "delete", *dict.fromkeys((*reversed(members), change.element.id)))]
 
     def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:

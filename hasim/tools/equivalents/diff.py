@@ -39,64 +39,66 @@ _MEMBERS = ("primitive", "group")
 
 
 def diff_configurations(before: Cib, after: Cib) -> list[Change]:
-    """The changes that turn the configuration of `before` into one that means the same as `after`'s."""
+    """Return the changes that make the configuration of `before` equivalent to that of `after`."""
     if before.configuration is after.configuration or before.configuration == after.configuration:
         return []
-    names = [each.tag for each in (*before.configuration.children, *after.configuration.children)]
+    names = [section.tag for section in (*before.configuration.children, *after.configuration.children)]
     early: list[Change] = []
     going: list[Change] = []
     middle: list[Change] = []
     coming: list[Change] = []
     for name in dict.fromkeys(names):
-        found = _diff_section(before, after, name)
+        changes = _diff_section(before, after, name)
         if name in _VALUE_SECTIONS:
-            early += found
+            early += changes
         elif name in ("nodes", "resources"):
-            middle += found
+            middle += changes
         else:
-            going += [each for each in found if isinstance(each, ObjectDeletion | ConstraintClearing)]
-            coming += [each for each in found if not isinstance(each, ObjectDeletion | ConstraintClearing)]
+            going += [change for change in changes if isinstance(change, ObjectDeletion | ConstraintClearing)]
+            coming += [change for change in changes if not isinstance(change, ObjectDeletion | ConstraintClearing)]
     return [*early, *going, *middle, *coming]
 
 
 def _diff_section(before: Cib, after: Cib, name: str) -> list[Change]:
-    """The changes within one section; a `SectionReplacement` if smaller ones do not lead to the same meaning."""
+    """Diff one section, falling back to a `SectionReplacement` if smaller changes do not reach the target."""
     old, new = before.section(name), after.section(name)
     if old == new or _is_same_section(before, after, name):
         return []
-    found = _diff_within_section(old, new, name)
-    if found is not None:
-        at_end = [replace(each, at_end=True) if isinstance(each, ContainerRemoval) else each for each in found]
-        for each in (found, at_end):
-            if _reaches_target(before, after, each, name):
-                return each
+    changes = _diff_within_section(old, new, name)
+    if changes is not None:
+        at_end = [
+            replace(change, at_end=True) if isinstance(change, ContainerRemoval) else change for change in changes
+        ]
+        for candidate in (changes, at_end):
+            if _reaches_target(before, after, candidate, name):
+                return candidate
     return [SectionReplacement(name, after.configuration.first(name))]
 
 
 def _extract_section(cib: Cib, name: str) -> Cib:
-    """The CIB reduced to one section and the resource defaults, on which the meaning of a value may depend."""
-    kept = [each for each in cib.configuration.children if each.tag in (name, "rsc_defaults")]
+    """Return the CIB reduced to one section and the resource defaults, on which the meaning of a value may depend."""
+    kept = [section for section in cib.configuration.children if section.tag in (name, "rsc_defaults")]
     return cib.with_section(cib.configuration.with_children(kept))
 
 
 def _is_same_section(before: Cib, after: Cib, name: str) -> bool:
-    """Whether a section means the same in both configurations."""
-    one, other = _extract_section(before, name), _extract_section(after, name)
+    """Return whether a section is equivalent in both configurations."""
+    first, other = _extract_section(before, name), _extract_section(after, name)
     if name != "rsc_defaults":
-        one = one.with_section(after.rsc_defaults)
-    return normalize_config(one) == normalize_config(other)
+        first = first.with_section(after.rsc_defaults)
+    return normalize_config(first) == normalize_config(other)
 
 
-def _reaches_target(before: Cib, after: Cib, found: Sequence[Change], name: str) -> bool:
-    """Whether these changes turn the section of `before` into one that means the same as `after`'s."""
+def _reaches_target(before: Cib, after: Cib, changes: Sequence[Change], name: str) -> bool:
+    """Return whether these changes make the section of `before` equivalent to that of `after`."""
     reached = _extract_section(before, name)
-    for change in found:
+    for change in changes:
         reached = change.apply(reached)
     return _is_same_section(reached, after, name)
 
 
 def _diff_within_section(old: Element, new: Element, name: str) -> list[Change] | None:
-    """The changes within a section; None if it can only be replaced as a whole."""
+    """Return the changes within a section; None if it can only be replaced as a whole."""
     if name in _VALUE_SECTIONS:
         return _diff_values(old, new, (_VALUE_SECTIONS[name],), "")
     if name == "nodes":
@@ -107,8 +109,8 @@ def _diff_within_section(old: Element, new: Element, name: str) -> list[Change] 
 
 
 def _diff_values(old: Element, new: Element, kinds: Sequence[ValueKind], owner: str) -> list[Change] | None:
-    """The changes of named values; None if sets differ that are not plain."""
-    found: list[Change] = []
+    """Return the changes of attributes; None if sets differ that are not plain."""
+    changes: list[Change] = []
     for kind in kinds:
         theirs, ours = old.all(kind.set_tag), new.all(kind.set_tag)
         if theirs == ours:
@@ -118,39 +120,41 @@ def _diff_values(old: Element, new: Element, kinds: Sequence[ValueKind], owner: 
             return None
         only = theirs[0].id if theirs else ""
         for name in dict.fromkeys((*before, *after)):
-            one, other = before.get(name), after.get(name)
-            if one is None or other is None or one[1] != other[1]:
-                set_id = one[0] if one is not None else only
+            previous, other = before.get(name), after.get(name)
+            if previous is None or other is None or previous[1] != other[1]:
+                set_id = previous[0] if previous is not None else only
                 value = other[1] if other is not None else None
-                found.append(ValueChange(kind, owner, name, one[1] if one is not None else None, value, set_id))
-    return found
+                changes.append(
+                    ValueChange(kind, owner, name, previous[1] if previous is not None else None, value, set_id)
+                )
+    return changes
 
 
 def _index_pairs(sets: Sequence[Element]) -> dict[str, tuple[str, str]] | None:
-    """Name -> (id of its set, value); None if a set is not plain or a name occurs twice."""
-    found: dict[str, tuple[str, str]] = {}
-    for each in sets:
-        if not is_plain(each):
+    """Map each name to (set id, value); return None if a set is not plain or a name is duplicated."""
+    pairs: dict[str, tuple[str, str]] = {}
+    for nvset in sets:
+        if not is_plain(nvset):
             return None
-        for pair in each.all("nvpair"):
+        for pair in nvset.all("nvpair"):
             name, value = pair.get("name") or "", pair.get("value")
-            if name in found or value is None:
+            if name in pairs or value is None:
                 return None
-            found[name] = (each.id, value)
-    return found
+            pairs[name] = (nvset.id, value)
+    return pairs
 
 
 def _diff_nodes(old: Element, new: Element) -> list[Change] | None:
-    found: list[Change] = []
+    changes: list[Change] = []
     theirs, ours = _index_by_id(old), _index_by_id(new)
     for id, node in theirs.items():
         if id not in ours:
-            found.append(ObjectDeletion("nodes", node))
+            changes.append(ObjectDeletion("nodes", node))
         elif node != ours[id]:
             values = _diff_values(node, ours[id], _NODE_KINDS, id)
             same = values is not None and _get_remainder(node) == _get_remainder(ours[id])
-            found += values if values is not None and same else [ObjectReplacement("nodes", node, ours[id])]
-    return found + [ObjectCreation("nodes", node) for id, node in ours.items() if id not in theirs]
+            changes += values if values is not None and same else [ObjectReplacement("nodes", node, ours[id])]
+    return changes + [ObjectCreation("nodes", node) for id, node in ours.items() if id not in theirs]
 
 
 def _index_by_id(section: Element) -> dict[str, Element]:
@@ -158,7 +162,7 @@ def _index_by_id(section: Element) -> dict[str, Element]:
 
 
 def _get_remainder(element: Element) -> tuple[object, ...]:
-    """Everything in an element except its plain sets of values, its operations and its members."""
+    """Return an element without its plain attribute sets, operations and members."""
     inner = (*SET_TAGS, *_MEMBERS, "operations", "#comment")
     return (
         element.tag,
@@ -169,49 +173,49 @@ def _get_remainder(element: Element) -> tuple[object, ...]:
 
 
 def _diff_objects(old: Element, new: Element, name: str) -> list[Change] | None:
-    """The deleted, changed and new objects of a section.
+    """Return the deleted, changed and new objects of a section.
 
     None if the section is a fencing topology that was empty before: it is created as a whole.
     """
     theirs, ours = _index_by_id(old), _index_by_id(new)
     if name == "fencing-topology" and not theirs:
         return None
-    found: list[Change] = []
+    changes: list[Change] = []
     if name == "constraints":
-        found += _list_deleted_constraints(theirs, ours)
+        changes += _list_deleted_constraints(theirs, ours)
     else:
-        found += [ObjectDeletion(name, each) for id, each in theirs.items() if id not in ours]
-    for id, each in ours.items():
+        changes += [ObjectDeletion(name, element) for id, element in theirs.items() if id not in ours]
+    for id, element in ours.items():
         if id not in theirs:
-            found.append(ObjectCreation(name, each))
-        elif each != theirs[id]:
-            found.append(ObjectReplacement(name, theirs[id], each))
-    return found
+            changes.append(ObjectCreation(name, element))
+        elif element != theirs[id]:
+            changes.append(ObjectReplacement(name, theirs[id], element))
+    return changes
 
 
 def _list_deleted_constraints(theirs: dict[str, Element], ours: dict[str, Element]) -> list[Change]:
-    """The deleted constraints.
+    """Return the deleted constraints.
 
     Those that moving and banning created form one `ConstraintClearing` if all of a resource's are deleted.
     """
-    found: list[Change] = []
-    made: dict[str, list[Element]] = {}
-    for id, each in theirs.items():
-        if is_cli_constraint(each):
-            made.setdefault(each.get("rsc") or "", []).append(each)
+    changes: list[Change] = []
+    by_resource: dict[str, list[Element]] = {}
+    for id, element in theirs.items():
+        if is_cli_constraint(element):
+            by_resource.setdefault(element.get("rsc") or "", []).append(element)
         elif id not in ours:
-            found.append(ObjectDeletion("constraints", each))
-    for resource, constraints in made.items():
-        gone = [each for each in constraints if each.id not in ours]
-        if gone and len(gone) == len(constraints):
-            found.append(ConstraintClearing(resource, tuple(gone)))
+            changes.append(ObjectDeletion("constraints", element))
+    for resource, constraints in by_resource.items():
+        deleted = [constraint for constraint in constraints if constraint.id not in ours]
+        if deleted and len(deleted) == len(constraints):
+            changes.append(ConstraintClearing(resource, tuple(deleted)))
         else:
-            found += [ObjectDeletion("constraints", each) for each in gone]
-    return found
+            changes += [ObjectDeletion("constraints", constraint) for constraint in deleted]
+    return changes
 
 
 def is_cli_constraint(constraint: Element) -> bool:
-    """Whether the constraint was created by moving or banning a resource, according to its id."""
+    """Return whether the constraint was created by moving or banning a resource, according to its id."""
     resource = constraint.get("rsc") or ""
     return constraint.tag == "rsc_location" and (
         constraint.id == f"cli-prefer-{resource}" or constraint.id.startswith(f"cli-ban-{resource}-on-")
@@ -219,43 +223,43 @@ def is_cli_constraint(constraint: Element) -> bool:
 
 
 def _diff_resources(old: Element, new: Element) -> list[Change] | None:
-    """The changes of resources; None if one moved between containers in a way that no change describes."""
+    """Return the changes of resources; None if one moved between containers in a way that no change describes."""
     theirs, ours = _index_by_id(old), _index_by_id(new)
     inside_now = {child.id: child for top in ours.values() for child in top.all(*_MEMBERS)}
     inside_before = {child.id for top in theirs.values() for child in top.all(*_MEMBERS)}
     first: list[Change] = []
     inner: list[Change] = []
     last: list[Change] = []
-    for id, each in theirs.items():
+    for id, element in theirs.items():
         if id in ours or id in inside_now:
             target = ours.get(id) or inside_now[id]
-            found = list(_diff_resource(each, target))
-            inner += found
-        elif each.all(*_MEMBERS) and all(child.id in ours for child in each.all(*_MEMBERS)):
-            first.append(ContainerRemoval(each))
-            for child in each.all(*_MEMBERS):
+            changes = list(_diff_resource(element, target))
+            inner += changes
+        elif element.all(*_MEMBERS) and all(child.id in ours for child in element.all(*_MEMBERS)):
+            first.append(ContainerRemoval(element))
+            for child in element.all(*_MEMBERS):
                 inner += _diff_resource(child, ours[child.id])
         else:
-            first.append(ObjectDeletion("resources", each))
-    for id, each in ours.items():
+            first.append(ObjectDeletion("resources", element))
+    for id, element in ours.items():
         if id in theirs or id in inside_before:
             continue
-        members = each.all(*_MEMBERS)
+        members = element.all(*_MEMBERS)
         known = [child.id in theirs for child in members]
         if members and all(known):
-            last.append(ContainerCreation(each))
+            last.append(ContainerCreation(element))
         elif any(known):
             return None
         else:
-            last.append(ObjectCreation("resources", each))
+            last.append(ObjectCreation("resources", element))
     return None if _is_moved(first, new) or _is_moved(last, old) else [*first, *inner, *last]
 
 
-def _is_moved(found: Sequence[Change], other: Element) -> bool:
-    """Whether a resource that is deleted (or created) as a whole also exists on the other side, in another place."""
-    ids = {each.id for each in other.walk() if each.id}
-    whole = (change.element for change in found if isinstance(change, ObjectDeletion | ObjectCreation))
-    return any(inner.id in ids for each in whole for inner in each.walk() if inner.tag in ("clone", *_MEMBERS))
+def _is_moved(changes: Sequence[Change], other: Element) -> bool:
+    """Return whether a deleted (or created) resource also exists elsewhere in the other configuration."""
+    ids = {descendant.id for descendant in other.walk() if descendant.id}
+    elements = (change.element for change in changes if isinstance(change, ObjectDeletion | ObjectCreation))
+    return any(inner.id in ids for top in elements for inner in top.walk() if inner.tag in ("clone", *_MEMBERS))
 
 
 def _diff_resource(old: Element, new: Element) -> Iterator[Change]:
@@ -275,33 +279,33 @@ def _diff_resource(old: Element, new: Element) -> Iterator[Change]:
 
 
 def _diff_operations(old: Element, new: Element) -> list[Change] | None:
-    """The new, changed and deleted operations.
+    """Return the new, changed and deleted operations.
 
     None if they cannot be compared one by one: one occurs twice or has values of its own.
     """
     theirs, ours = _index_operations(old), _index_operations(new)
     if theirs is None or ours is None:
         return None if old.all("operations") != new.all("operations") else []
-    found: list[Change] = []
+    changes: list[Change] = []
     for key in dict.fromkeys((*theirs, *ours)):
-        one, other = theirs.get(key), ours.get(key)
-        if one is None or other is None or _strip_id(one) != _strip_id(other):
-            found.append(OperationChange(new.id, one, other))
-    return found
+        previous, other = theirs.get(key), ours.get(key)
+        if previous is None or other is None or _strip_id(previous) != _strip_id(other):
+            changes.append(OperationChange(new.id, previous, other))
+    return changes
 
 
 def _index_operations(resource: Element) -> dict[tuple[str, str], Element] | None:
-    """(Name, interval) -> operation; None if one occurs twice or has children."""
-    found: dict[tuple[str, str], Element] = {}
+    """Map (name, interval) to operations; return None if one is duplicated or has children."""
+    by_key: dict[tuple[str, str], Element] = {}
     for operations in resource.all("operations"):
         if operations.attributes:
             return None
-        for each in operations.all("op"):
-            key = (each.get("name") or "", each.get("interval") or "")
-            if key in found or each.children:
+        for operation in operations.all("op"):
+            key = (operation.get("name") or "", operation.get("interval") or "")
+            if key in by_key or operation.children:
                 return None
-            found[key] = each
-    return found
+            by_key[key] = operation
+    return by_key
 
 
 def _strip_id(operation: Element) -> Element:

@@ -1,4 +1,4 @@
-"""Decides whether two configurations mean the same, although different tools may have written them.
+"""Semantic equivalence of configurations that different tools may have written.
 
 Tools that make the same change name its parts differently, so these differences are ignored:
 
@@ -38,18 +38,18 @@ _UNORDERED = ("configuration", "constraints", "nodes", "tags", "alerts", "acls",
 Meaning = tuple[Any, ...]
 
 
-def is_equivalent_config(one: Cib, other: Cib) -> bool:
-    """Whether the configurations of two CIBs mean the same; status sections and versions are ignored."""
-    return one.configuration is other.configuration or normalize_config(one) == normalize_config(other)
+def is_equivalent_config(first: Cib, other: Cib) -> bool:
+    """Return whether two configurations are equivalent, ignoring status sections and versions."""
+    return first.configuration is other.configuration or normalize_config(first) == normalize_config(other)
 
 
 def normalize_config(cib: Cib) -> Meaning:
-    """The configuration in a normal form: two configurations that mean the same have equal ones."""
+    """Return a normal form that is equal for equivalent configurations."""
     return _ConfigNormalizer(cib).normalize(normalize_element(cib.configuration))
 
 
 def is_plain(attributes: Element) -> bool:
-    """Whether a set consists of name/value pairs only, with no rule, reference or score."""
+    """Return whether a set consists of name/value pairs only, with no rule, reference or score."""
     pairs_only = all(
         child.tag in ("nvpair", "#comment") and child.get("id-ref") is None for child in attributes.children
     )
@@ -57,8 +57,8 @@ def is_plain(attributes: Element) -> bool:
 
 
 def is_default_meta_value(cib: Cib, resource: str, name: str, value: str) -> bool:
-    """Whether this value of a resource's meta-attribute is the one that applies without it."""
-    element = next((each for each in cib.resources.walk() if each.id == resource), None)
+    """Return whether this value of a resource's meta-attribute is the one that applies without it."""
+    element = next((descendant for descendant in cib.resources.walk() if descendant.id == resource), None)
     return element is not None and _ConfigNormalizer(cib).is_default(element, name, value)
 
 
@@ -66,9 +66,11 @@ class _ConfigNormalizer:
     """Reads elements of one configuration into their normal form."""
 
     def __init__(self, cib: Cib) -> None:
-        self.referenced = {id for each in cib.configuration.walk() if (id := each.get("id-ref")) is not None}
+        self.referenced = {
+            id for descendant in cib.configuration.walk() if (id := descendant.get("id-ref")) is not None
+        }
         self.defaults = _get_plain_values(cib.rsc_defaults, "meta_attributes")
-        self.all_plain = all(is_plain(each) for each in cib.rsc_defaults.all("meta_attributes"))
+        self.all_plain = all(is_plain(nvset) for nvset in cib.rsc_defaults.all("meta_attributes"))
         self.ancestors = _index_ancestors(cib.resources)
 
     def normalize(self, element: Element) -> Meaning:
@@ -91,27 +93,29 @@ class _ConfigNormalizer:
         return child.tag in SET_TAGS and is_plain(child) and child.id not in self.referenced
 
     def _list_unmerged(self, element: Element) -> Iterator[Element]:
-        """The children that are read one by one, not merged with others."""
+        """Yield the children that are read one by one, not merged with others."""
         for child in element.children:
             empty = child.tag == "operations" and not child.children and not child.attributes
             if child.tag != "#comment" and not empty and not self._is_merged(child):
                 yield child
 
     def _merge_values(self, element: Element) -> Iterator[Meaning]:
-        """The values of all plain sets, merged by the kind of set."""
+        """Yield the values of all plain sets, merged by the kind of set."""
         for tag in SET_TAGS:
             values: dict[str, Meaning] = {}
-            for each in element.all(tag):
-                for pair in each.all("nvpair") if self._is_merged(each) else ():
-                    own = {key: text for key, text in pair.attributes.items() if key != "id" or text in self.referenced}
-                    values.setdefault(pair.get("name") or "", tuple(sorted(own.items())))
+            for nvset in element.all(tag):
+                for pair in nvset.all("nvpair") if self._is_merged(nvset) else ():
+                    attributes = {
+                        key: text for key, text in pair.attributes.items() if key != "id" or text in self.referenced
+                    }
+                    values.setdefault(pair.get("name") or "", tuple(sorted(attributes.items())))
             for name in [name for name in values if self._is_redundant(element, tag, name)]:
                 del values[name]
             if values:
                 yield tag, (), tuple(sorted(values.items()))
 
     def _is_redundant(self, element: Element, tag: str, name: str) -> bool:
-        """Whether a value in the element's sets only states a default."""
+        """Return whether a value in the element's sets only states a default."""
         value = _get_plain_values(element, tag).get(name, "")
         if element.tag == "node" and tag == "instance_attributes" and name in ("standby", "maintenance"):
             return parse_boolean(value) is False
@@ -120,29 +124,33 @@ class _ConfigNormalizer:
         return self.is_default(element, name, value)
 
     def is_default(self, element: Element, name: str, value: str) -> bool:
-        """Whether this value of a resource's meta-attribute is the one that applies without it."""
-        around = [*self.ancestors.get(element.id, ()), *_list_members(element)]
+        """Return whether this value of a resource's meta-attribute is the one that applies without it."""
+        relatives = [*self.ancestors.get(element.id, ()), *_list_members(element)]
         if not self.all_plain or name in self.defaults or element.get("template") is not None:
             return False
-        if any(_has(each, name) for each in around):
+        if any(_has(relative, name) for relative in relatives):
             return False
         if name == "is-managed":
             return is_true(value)
-        return name == "target-role" and value == "Started" and not any(map(_is_promotable, (element, *around)))
+        return name == "target-role" and value == "Started" and not any(map(_is_promotable, (element, *relatives)))
 
 
 def _index_ancestors(resources: Element) -> dict[str, tuple[Element, ...]]:
-    """The containers around each resource, by its id."""
-    found: dict[str, tuple[Element, ...]] = {}
+    """Return the containers around each resource, by its id."""
+    ancestors: dict[str, tuple[Element, ...]] = {}
     for top in resources.children:
         for child in top.all("primitive", "group"):
-            found[child.id] = (top,)
-            found.update({each.id: (child, top) for each in child.all("primitive")})
-    return found
+            ancestors[child.id] = (top,)
+            ancestors.update({primitive.id: (child, top) for primitive in child.all("primitive")})
+    return ancestors
 
 
 def _list_members(element: Element) -> list[Element]:
-    return [each for each in element.walk() if each.tag in ("primitive", "group") and each is not element]
+    return [
+        descendant
+        for descendant in element.walk()
+        if descendant.tag in ("primitive", "group") and descendant is not element
+    ]
 
 
 def _has(element: Element, name: str) -> bool:
@@ -155,8 +163,8 @@ def _is_promotable(element: Element) -> bool:
 
 def _get_plain_values(element: Element, tag: str) -> dict[str, str]:
     values: dict[str, str] = {}
-    for each in element.all(tag):
-        for pair in each.all("nvpair"):
+    for nvset in element.all(tag):
+        for pair in nvset.all("nvpair"):
             values.setdefault(pair.get("name") or "", pair.get("value") or "")
     return values
 

@@ -1,4 +1,4 @@
-"""What crm and pcs have in common: verbs for states of nodes and resources, and the fallback to low-level tools."""
+"""The base class of the crm and pcs generators, with their fallback to the low-level tools."""
 
 from __future__ import annotations
 
@@ -26,30 +26,32 @@ class HighLevelGenerator(CommandGenerator):
     """Node attribute -> the value that its verb writes to switch it on."""
 
     def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
-        """Constraints that are deleted along with a resource: crm and pcs remove them by themselves."""
-        deleted = [each.element for each in changes if isinstance(each, ObjectDeletion)]
-        gone = {each.id for element in deleted for each in element.walk() if each.id}
+        """Return the constraint deletions that crm and pcs perform implicitly when a resource is deleted."""
+        deleted = [change.element for change in changes if isinstance(change, ObjectDeletion)]
+        deleted_ids = {descendant.id for element in deleted for descendant in element.walk() if descendant.id}
         names = ("rsc", "with-rsc", "first", "then")
 
         def is_implied(change: Change) -> bool:
             if isinstance(change, ConstraintClearing):
-                return change.resource in gone
-            return isinstance(change, ObjectDeletion) and any(change.element.get(name) in gone for name in names)
+                return change.resource in deleted_ids
+            return isinstance(change, ObjectDeletion) and any(change.element.get(name) in deleted_ids for name in names)
 
         return [change for change in changes if is_implied(change)]
 
     def _fall_back(self, change: Change) -> list[ShellCommand]:
-        """The low-level commands for a change that the language has no command for, marked as not native."""
-        return [ShellCommand(each.line, native=False) for each in LowLevelGenerator(self.cib).generate(change)]
+        """Return the low-level commands for a change that the language has no command for, marked as not native."""
+        return [ShellCommand(command.line, native=False) for command in LowLevelGenerator(self.cib).generate(change)]
 
     def _find_node_verb(self, change: ValueChange) -> str | None:
-        """The verb (such as `standby`) that gives a node attribute a value of this meaning; None if there is none."""
+        """Find the verb (such as `standby`) that sets a node attribute to this value, or return None."""
         off = change.new is None or parse_boolean(change.new) is False
         verb = self.NODE_VERBS.get((change.name, is_true(change.new)))
         return verb if verb is not None and (off or change.new == self.WRITTEN[change.name]) else None
 
     def _affects_only_itself(self, change: ValueChange) -> bool:
-        """Whether the verb for a meta-attribute changes this resource itself, and not its container or its members."""
+        """Return whether the verb for a meta-attribute changes only this resource, not its container or members."""
         resource = self.get_resource(change.owner)
-        around = next(each for each in self.cib.resources.walk() if resource in each.children)
-        return around.tag in ("resources", "group") and not LowLevelGenerator(self.cib).targets_other_resource(change)
+        container = next(descendant for descendant in self.cib.resources.walk() if resource in descendant.children)
+        return container.tag in ("resources", "group") and not LowLevelGenerator(self.cib).targets_other_resource(
+            change
+        )

@@ -1,4 +1,4 @@
-"""The three languages in which an administrator can give commands, and one command line in one of them."""
+"""The three command languages, and a command line in one of them."""
 
 from __future__ import annotations
 

@@ -31,22 +31,21 @@ _FLAGS = {
 
 
 def get_node_name(cib: Cib, id: str) -> str:
-    """The name of the node with this id; the id itself if there is none."""
+    """Return the name of the node with this id; the id itself if there is none."""
     return next((node.get("uname") or id for node in cib.nodes.all("node") if node.id == id), id)
 
 
 def match_move_or_ban(cib: Cib, change: ObjectCreation) -> tuple[str, str, str] | None:
-    """("move" or "ban", resource, node) if the new constraint is exactly what `crm_resource --move` or `--ban` writes.
-
-    Otherwise None.
-    """
+    """Return ("move" or "ban", resource, node) if `crm_resource` would write exactly this constraint, else None."""
     element = change.element
     resource, node = element.get("rsc") or "", element.get("node") or ""
-    made = {"rsc": resource, "role": "Started", "node": node}
+    expected = {"rsc": resource, "role": "Started", "node": node}
     ban = f"cli-ban-{resource}-on-{node}"
-    if dict(element.attributes) == {"id": f"cli-prefer-{resource}", **made, "score": "INFINITY"}:
+    if dict(element.attributes) == {"id": f"cli-prefer-{resource}", **expected, "score": "INFINITY"}:
         return ("move", resource, node) if cib.by_id(ban) is None else None
-    return ("ban", resource, node) if dict(element.attributes) == {"id": ban, **made, "score": "-INFINITY"} else None
+    return (
+        ("ban", resource, node) if dict(element.attributes) == {"id": ban, **expected, "score": "-INFINITY"} else None
+    )
 
 
 class LowLevelGenerator(CommandGenerator):
@@ -72,7 +71,7 @@ class LowLevelGenerator(CommandGenerator):
         return make_command(*words, *self.get_set_name_option(change))
 
     def get_set_name_option(self, change: ValueChange) -> list[str]:
-        """The option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
+        """Return the option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
         section = change.kind.section
         usual = {
             ValueKind.PROPERTY: "cib-bootstrap-options",
@@ -93,17 +92,17 @@ class LowLevelGenerator(CommandGenerator):
         )
 
     def targets_other_resource(self, change: ValueChange) -> bool:
-        """Whether crm_resource, unless forced, would look for the value in a parent or child of the resource too."""
+        """Return whether crm_resource, unless forced, would also look for the value in a parent or child."""
         resource = self.get_resource(change.owner)
         tag = change.kind.set_tag
 
-        def has(each: Element) -> bool:
-            return bool(find_pairs(each, tag, change.name))
+        def has(candidate: Element) -> bool:
+            return bool(find_pairs(candidate, tag, change.name))
 
         if any(has(child) for child in resource.all("primitive", "group")):
             return True
-        parents = [each for each in self.cib.resources.walk() if resource in each.children]
-        return any(each.tag in ("clone", "master", "bundle") or has(each) for each in parents)
+        parents = [descendant for descendant in self.cib.resources.walk() if resource in descendant.children]
+        return any(parent.tag in ("clone", "master", "bundle") or has(parent) for parent in parents)
 
     def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
         if change.new is None:
@@ -116,15 +115,15 @@ class LowLevelGenerator(CommandGenerator):
         return [_make_cibadmin_command("--replace", "resources", change.new.with_attributes({"id": change.old.id}))]
 
     def _create(self, change: ObjectCreation) -> list[ShellCommand]:
-        made = match_move_or_ban(self.cib, change)
-        if made is None:
+        move_or_ban = match_move_or_ban(self.cib, change)
+        if move_or_ban is None:
             if self.cib.configuration.first(change.section) is None:
                 section = Element(change.section, {}, (change.element,))
                 return [_make_cibadmin_command("--create", "configuration", section)]
             return [_make_cibadmin_command("--create", change.section, change.element)]
-        verb, resource, node = made
-        there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
-        force = ["--force"] if there else []
+        verb, resource, node = move_or_ban
+        already_there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
+        force = ["--force"] if already_there else []
         return [make_command("crm_resource", "--resource", resource, f"--{verb}", "--node", node, *force)]
 
     def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
@@ -154,7 +153,7 @@ class LowLevelGenerator(CommandGenerator):
 
 
 def _make_stub(element: Element) -> Element:
-    """The element with nothing but its id, which is enough to delete it."""
+    """Return the element with nothing but its id, which is enough to delete it."""
     return Element(element.tag, {"id": element.id})
 
 

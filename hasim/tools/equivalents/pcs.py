@@ -91,7 +91,7 @@ class PcsGenerator(HighLevelGenerator):
         return [make_command("pcs", noun, "update", change.owner, value, *force)]
 
     def _find_meta_verb(self, change: ValueChange) -> str:
-        """The verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
+        """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
         resource = self.get_resource(change.owner)
         if not self._affects_only_itself(change):
             return ""
@@ -114,25 +114,25 @@ class PcsGenerator(HighLevelGenerator):
         name = change.new.get("name") or ""
         if change.old is None:
             return [make_command(*head, "add", change.resource, name, *words, f"id={change.new.id}", "--force")]
-        lost = [f"{each}=" for each in change.old.attributes if each not in change.new.attributes]
+        lost = [f"{attribute}=" for attribute in change.old.attributes if attribute not in change.new.attributes]
         noun = get_pcs_noun(self.get_resource(change.resource))
         return [make_command("pcs", noun, "update", change.resource, "op", name, *words, *lost)]
 
     def _create(self, change: ObjectCreation) -> list[ShellCommand]:
         element = change.element
         if change.section == "constraints":
-            made = match_move_or_ban(self.cib, change)
-            if made is not None:
-                verb = "move-with-constraint" if made[0] == "move" else "ban"
-                if verb != "ban" and self.get_resource(made[1]).tag in ("clone", "master", "bundle"):
+            move_or_ban = match_move_or_ban(self.cib, change)
+            if move_or_ban is not None:
+                verb = "move-with-constraint" if move_or_ban[0] == "move" else "ban"
+                if verb != "ban" and self.get_resource(move_or_ban[1]).tag in ("clone", "master", "bundle"):
                     return self._fall_back(change)  # pcs refuses to move these
-                return [make_command("pcs", "resource", verb, made[1], made[2])]
+                return [make_command("pcs", "resource", verb, move_or_ban[1], move_or_ban[2])]
             words = build_constraint_arguments(self.cib, element)
             return [make_command("pcs", "constraint", *words)] if words else self._fall_back(change)
         if change.section == "resources":
             return build_resource_commands(element) or self._fall_back(change)
         if change.section == "tags":
-            return [make_command("pcs", "tag", "create", element.id, *(each.id for each in element.children))]
+            return [make_command("pcs", "tag", "create", element.id, *(child.id for child in element.children))]
         if change.section == "fencing-topology":
             return [_format_level("add", element) or self._fall_back(change)[0]]
         return self._fall_back(change)
@@ -151,10 +151,10 @@ class PcsGenerator(HighLevelGenerator):
     def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
         created = ObjectCreation(change.section, change.new)
         if change.section == "constraints":
-            said = self._create(created)
-            if all(each.native for each in said):
+            commands = self._create(created)
+            if all(command.native for command in commands):
                 moved = match_move_or_ban(self.cib, created) is not None
-                return said if moved else [*self._delete(ObjectDeletion(change.section, change.old)), *said]
+                return commands if moved else [*self._delete(ObjectDeletion(change.section, change.old)), *commands]
         return self._fall_back(change)
 
     def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
@@ -173,9 +173,9 @@ class PcsGenerator(HighLevelGenerator):
     def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
         known = self.cib.section(change.name).children
         if change.name == "fencing-topology" and change.new is not None and not known:
-            said = [_format_level("add", each) for each in change.new.all("fencing-level")]
-            if all(said):
-                return [each for each in said if each is not None]
+            commands = [_format_level("add", level) for level in change.new.all("fencing-level")]
+            if all(commands):
+                return [command for command in commands if command is not None]
         return self._fall_back(change)
 
 

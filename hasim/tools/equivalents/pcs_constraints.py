@@ -16,7 +16,7 @@ _SET_OPTIONS = {
 
 
 def build_constraint_arguments(cib: Cib, element: Element) -> list[str]:
-    """The words after `pcs constraint` that create this constraint; empty if pcs cannot create it."""
+    """Return the words after `pcs constraint` that create this constraint; empty if pcs cannot create it."""
     if element.first("resource_set") is not None:
         words = _format_sets(element)
         return _protect_negative_scores([*words, *_get_force_option(cib, element)]) if words else []
@@ -35,17 +35,17 @@ def build_constraint_arguments(cib: Cib, element: Element) -> list[str]:
 
 def _protect_negative_scores(words: Sequence[str]) -> list[str]:
     """Put `--` before a word such as -INFINITY, so that pcs does not read it as an option; options go before it."""
-    strange = [word for word in words if word.startswith("-") and not word.startswith("--")]
-    if not strange:
+    dashed = [word for word in words if word.startswith("-") and not word.startswith("--")]
+    if not dashed:
         return list(words)
     options = [word for word in words if word.startswith("--")]
     others = [word for word in words if not word.startswith("--")]
-    at = others.index(strange[0])
+    at = others.index(dashed[0])
     return [*others[:at], *options, "--", *others[at:]]
 
 
 def _get_force_option(cib: Cib, element: Element) -> list[str]:
-    """`--force`, if pcs would refuse the constraint without it.
+    """Return `--force` if pcs would otherwise reject the constraint.
 
     It refuses one about a resource inside a clone or bundle, and one that repeats another about the same resources.
     """
@@ -57,27 +57,31 @@ def _get_force_option(cib: Cib, element: Element) -> list[str]:
     }
     about = _list_resources(element)
     twice = element.tag != "rsc_location" and any(
-        each.tag == element.tag and _list_resources(each) == about for each in cib.constraints.children
+        constraint.tag == element.tag and _list_resources(constraint) == about
+        for constraint in cib.constraints.children
     )
     return ["--force"] if twice or set(about) & inside else []
 
 
 def _has_location(cib: Cib, element: Element) -> bool:
-    """Whether this resource and node have a location constraint: pcs would change its score instead of adding one."""
+    """Return whether the resource has a location constraint for the node, whose score pcs would overwrite."""
     names = ("rsc", "rsc-pattern", "node")
     return any(
-        all(each.get(name) == element.get(name) for name in names) for each in cib.constraints.all("rsc_location")
+        all(constraint.get(name) == element.get(name) for name in names)
+        for constraint in cib.constraints.all("rsc_location")
     )
 
 
 def _list_resources(element: Element) -> list[str]:
-    """The resources that a constraint is about, in order."""
+    """Return the resources that a constraint is about, in order."""
     names = (element.get(name) for name in ("rsc", "with-rsc", "first", "then"))
-    return [name for name in names if name] + [each.id for each in element.walk() if each.tag == "resource_ref"]
+    return [name for name in names if name] + [
+        descendant.id for descendant in element.walk() if descendant.tag == "resource_ref"
+    ]
 
 
 def _has_only(element: Element, *names: str) -> bool:
-    """Whether the element has no attributes but its id and these."""
+    """Return whether the element has no attributes but its id and these."""
     return set(element.attributes) <= {"id", *names}
 
 
@@ -128,9 +132,9 @@ def _format_sets(element: Element) -> list[str]:
     if not options or not _has_only(element, *options):
         return []
     words = [element.tag.removeprefix("rsc_")]
-    for each in element.all("resource_set"):
-        words += ["set", *(member.id for member in each.all("resource_ref"))]
-        words += [f"{name}={value}" for name, value in each.attributes.items() if name != "id"]
+    for resource_set in element.all("resource_set"):
+        words += ["set", *(member.id for member in resource_set.all("resource_ref"))]
+        words += [f"{name}={value}" for name, value in resource_set.attributes.items() if name != "id"]
     return [
         *words,
         "setoptions",

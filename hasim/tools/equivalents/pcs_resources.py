@@ -19,53 +19,53 @@ __all__ = [
 
 
 def get_pcs_noun(element: Element) -> str:
-    """The noun of pcs for a resource: `stonith` for fence devices, `resource` for all others."""
+    """Return the noun of pcs for a resource: `stonith` for fence devices, `resource` for all others."""
     return "stonith" if element.get("class") == "stonith" else "resource"
 
 
 def format_assignments(element: Element, without: Sequence[str]) -> list[str]:
-    """The attributes of an element as `name=value`, except those in `without`."""
+    """Return the attributes of an element as `name=value`, except those in `without`."""
     return [f"{name}={value}" for name, value in element.attributes.items() if name not in without]
 
 
 def _format_values(element: Element, tag: str) -> Mapping[str, str] | None:
-    """The values of the plain sets with this tag; None if a set is not plain or a value is empty."""
-    found: dict[str, str] = {}
-    for each in element.all(tag):
-        if not is_plain(each):
+    """Return the values of the plain sets with this tag; None if a set is not plain or a value is empty."""
+    values: dict[str, str] = {}
+    for nvset in element.all(tag):
+        if not is_plain(nvset):
             return None
-        for pair in each.all("nvpair"):
-            found[pair.get("name") or ""] = pair.get("value") or ""
-    return found if all(found.values()) else None
+        for pair in nvset.all("nvpair"):
+            values[pair.get("name") or ""] = pair.get("value") or ""
+    return values if all(values.values()) else None
 
 
 def has_parameters(agent: AgentMetadata | None, names: Sequence[str]) -> bool:
-    """Whether the agent's metadata is known and has all these parameters."""
+    """Return whether the agent's metadata is known and has all these parameters."""
     return agent is not None and all(name in agent.parameters for name in names)
 
 
 def build_resource_commands(element: Element) -> list[ShellCommand] | None:
-    """The commands that create a resource with its members; None if pcs cannot create it."""
+    """Return the commands that create a resource with its members; None if pcs cannot create it."""
     if element.tag == "primitive":
         return _build_primitive_commands(element)
     if element.tag not in ("group", "clone"):
         return None
-    said: list[ShellCommand] = []
+    commands: list[ShellCommand] = []
     for child in element.all("primitive", "group"):
         inner = build_resource_commands(child)
         if inner is None:
             return None
-        said += inner
-    own = build_container_commands(element)
-    return said + own if own is not None else None
+        commands += inner
+    container_commands = build_container_commands(element)
+    return commands + container_commands if container_commands is not None else None
 
 
 def _build_primitive_commands(element: Element) -> list[ShellCommand] | None:
     allowed = {"id", "class", "provider", "type"}
     sets = {tag: _format_values(element, tag) for tag in SET_TAGS}
-    operations = [each for holder in element.all("operations") for each in holder.all("op")]
-    plain = not any(each.children for each in operations) and not any(
-        each.attributes for each in element.all("operations")
+    operations = [operation for holder in element.all("operations") for operation in holder.all("op")]
+    plain = not any(operation.children for operation in operations) and not any(
+        block.attributes for block in element.all("operations")
     )
     if set(element.attributes) - allowed or any(values is None for values in sets.values()) or not plain:
         return None
@@ -78,23 +78,25 @@ def _build_primitive_commands(element: Element) -> list[ShellCommand] | None:
         else ["pcs", "resource", "create", element.id, name]
     )
     words += [f"{key}={value}" for key, value in parameters.items()]
-    for each in operations:
-        words += ["op", each.get("name") or "", *format_assignments(each, without=("name",))]
+    for operation in operations:
+        words += ["op", operation.get("name") or "", *format_assignments(operation, without=("name",))]
     meta = [f"{key}={value}" for key, value in (sets["meta_attributes"] or {}).items()]
     words += ["meta", *meta] if meta else []
     agent = get_resource_agent(element)
-    required = [each.name for each in agent.parameters.values() if each.required] if agent is not None else []
-    good = has_parameters(agent, list(parameters)) and all(each in parameters for each in required)
+    required = (
+        [parameter.name for parameter in agent.parameters.values() if parameter.required] if agent is not None else []
+    )
+    good = has_parameters(agent, list(parameters)) and all(name in parameters for name in required)
     words += ["--no-default-ops"] if not stonith else []
-    said = [make_command(*words, *([] if good else ["--force"]))]
-    return said + list(_iter_fixup_commands(element, sets["utilization"] or {}, operations))
+    commands = [make_command(*words, *([] if good else ["--force"]))]
+    return commands + list(_iter_fixup_commands(element, sets["utilization"] or {}, operations))
 
 
 def _iter_fixup_commands(
     element: Element, utilization: Mapping[str, str], operations: Sequence[Element]
 ) -> Iterator[ShellCommand]:
     """Yield the commands that delete the monitor which pcs adds by itself, and that set utilization."""
-    if not any(each.get("name") == "monitor" for each in operations):
+    if not any(operation.get("name") == "monitor" for operation in operations):
         yield make_command("pcs", "resource", "op", "delete", element.id, "monitor")
     if utilization:
         pairs = (f"{key}={value}" for key, value in utilization.items())
@@ -102,16 +104,18 @@ def _iter_fixup_commands(
 
 
 def build_container_commands(element: Element) -> list[ShellCommand] | None:
-    """The commands that put existing resources into a new group or clone; None if pcs cannot do it."""
+    """Return the commands that put existing resources into a new group or clone; None if pcs cannot do it."""
     meta = _format_values(element, "meta_attributes")
-    extra = [each for each in element.children if each.tag not in ("meta_attributes", "primitive", "group", "#comment")]
+    extra = [
+        child for child in element.children if child.tag not in ("meta_attributes", "primitive", "group", "#comment")
+    ]
     if meta is None or extra or set(element.attributes) - {"id"}:
         return None
     words = [f"{key}={value}" for key, value in meta.items()]
-    members = [each.id for each in element.all("primitive", "group")]
+    members = [child.id for child in element.all("primitive", "group")]
     if element.tag == "group":
-        said = [make_command("pcs", "resource", "group", "add", element.id, *members)]
-        return said + ([make_command("pcs", "resource", "meta", element.id, *words)] if words else [])
+        commands = [make_command("pcs", "resource", "group", "add", element.id, *members)]
+        return commands + ([make_command("pcs", "resource", "meta", element.id, *words)] if words else [])
     if meta.get("promotable") == "true":
         words.remove("promotable=true")
         more = ["meta", *words] if words else []
@@ -122,7 +126,7 @@ def build_container_commands(element: Element) -> list[ShellCommand] | None:
 
 
 def _get_force_option(clone: Element) -> list[str]:
-    """`--force`, if an agent in the clone has no promote action: pcs refuses to make it promotable otherwise."""
-    agents = [get_resource_agent(each) for each in clone.walk() if each.tag == "primitive"]
-    able = all(agent is not None and any(each.name == "promote" for each in agent.actions) for agent in agents)
+    """Return `--force` if an agent in the clone has no promote action, which pcs would otherwise reject."""
+    agents = [get_resource_agent(descendant) for descendant in clone.walk() if descendant.tag == "primitive"]
+    able = all(agent is not None and any(action.name == "promote" for action in agent.actions) for agent in agents)
     return [] if able else ["--force"]

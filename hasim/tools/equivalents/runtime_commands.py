@@ -96,25 +96,25 @@ Form = tuple[tuple[str, str | None], ...]
 
 
 def translate_runtime_command(line: str) -> Mapping[CommandLanguage, list[ShellCommand]]:
-    """For each language, the equivalent of a command that changes no configuration.
+    """Return the equivalent in each language of a command that does not change the configuration.
 
     The result is empty if the line is unknown or changes the configuration, for which `equivalents` is responsible. A
     language without an equivalent has an empty list.
     """
     form = _parse_form(line)
     for row in ROWS if form is not None else ():
-        for template in (each for spoken in row for each in spoken):
+        for template in (template for spoken in row for template in spoken):
             names = _match(_parse_template(template), form or ())
             if names is not None:
-                said = zip(CommandLanguage, _fill_templates(row, names), strict=True)
-                return dict(said)
+                commands = zip(CommandLanguage, _fill_templates(row, names), strict=True)
+                return dict(commands)
     return {}
 
 
 def _fill_templates(row: Row, names: Mapping[str, str]) -> Iterator[list[ShellCommand]]:
     """Yield the first form of each language, with the names filled in."""
     for spoken in row:
-        lines = [[word.format(**names) for word in each.split()] for each in spoken[:1]]
+        lines = [[word.format(**names) for word in template.split()] for template in spoken[:1]]
         yield [make_command(*words) for words in lines]
 
 
@@ -126,7 +126,7 @@ def _parse_template(line: str) -> Form:
 
 
 def _parse_form(line: str) -> Form | None:
-    """The form of a line; None if it is empty, or its quotes or options are wrong."""
+    """Return the form of a line; None if it is empty, or its quotes or options are wrong."""
     try:
         words = shlex.split(line)
     except ValueError:
@@ -152,17 +152,17 @@ def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
 
 
 def _match(template: Form, form: Form) -> Mapping[str, str] | None:
-    """The names that stand in a line where the template has braces; None if the line does not match."""
+    """Return the names that stand in a line where the template has braces; None if the line does not match."""
     if len(template) != len(form):
         return None
     names: dict[str, str] = {}
-    for (key, wanted), (other, found) in zip(template, form, strict=True):
-        if key != other or (wanted is None) != (found is None):
+    for (key, wanted), (other, actual) in zip(template, form, strict=True):
+        if key != other or (wanted is None) != (actual is None):
             return None
-        if wanted is None or found is None or wanted == found:
+        if wanted is None or actual is None or wanted == actual:
             continue
         head, brace, rest = wanted.partition("{")
-        if not brace or not found.startswith(head) or found.startswith("-") or len(found) == len(head):
+        if not brace or not actual.startswith(head) or actual.startswith("-") or len(actual) == len(head):
             return None
-        names[rest.rstrip("}")] = found[len(head) :]
+        names[rest.rstrip("}")] = actual[len(head) :]
     return names

@@ -53,8 +53,8 @@ def _report_not_connected(parsed: ParsedArgs) -> str:
     if "query" in parsed:
         return "attrd_updater: Could not connect to attrd: Connection refused"
     given = [parsed.get(name) for name in ("update", "value", "update-both") if name in parsed]
-    what = f"{parsed.get('name') or '(null)'}={given[-1] if given else '(null)'}"
-    return f"attrd_updater: Could not update {what}: Connection refused (111)"
+    assignment = f"{parsed.get('name') or '(null)'}={given[-1] if given else '(null)'}"
+    return f"attrd_updater: Could not update {assignment}: Connection refused (111)"
 
 
 def _run(context: ProgramContext, parsed: ParsedArgs) -> int:

@@ -17,7 +17,7 @@ _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets
 
 
 def find_node_id(cib: Cib, name: str) -> str | None:
-    """The id of the node with this name (ignoring case); None if the CIB does not know it.
+    """Return the id of the node with this name (ignoring case); None if the CIB does not know it.
 
     Remote and guest nodes that are not in the nodes section are found by their resources; their id is their name.
     Cluster nodes that only the status section has are not found.
@@ -26,15 +26,15 @@ def find_node_id(cib: Cib, name: str) -> str | None:
     for element in [*cib.nodes.all("node"), *states]:
         if name.lower() == (element.get("uname") or "").lower():
             return element.id
-    return next((each for each in _list_remote_nodes(cib) if each.lower() == name.lower()), None)
+    return next((element for element in _list_remote_nodes(cib) if element.lower() == name.lower()), None)
 
 
 def _list_remote_nodes(cib: Cib) -> Iterator[str]:
-    for each in cib.resources.walk():
-        if each.tag == "primitive" and (each.get("provider"), each.get("type")) == ("pacemaker", "remote"):
-            yield each.id
-        if each.tag == "nvpair" and each.get("name") == "remote-node":
-            yield each.get("value") or ""
+    for element in cib.resources.walk():
+        if element.tag == "primitive" and (element.get("provider"), element.get("type")) == ("pacemaker", "remote"):
+            yield element.id
+        if element.tag == "nvpair" and element.get("name") == "remote-node":
+            yield element.get("value") or ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class AttributeLocation:
         return "utilization" if self.utilization else _SET_TAGS.get(self.scope, "instance_attributes")
 
     def find_pairs(self, cib: Cib, name: str = "") -> list[NvpairMatch]:
-        """The pairs with this name in this place, or all for an empty name."""
+        """Return the pairs with this name in this place, or all for an empty name."""
         holder = self._find_owner(cib)
         if holder is None:
             return []
@@ -64,14 +64,16 @@ class AttributeLocation:
         if self.scope == "nodes":
             return next((node for node in cib.nodes.all("node") if node.id == self.node), None)
         if self.scope == "status":
-            state = next((each for each in cib.status.all("node_state") if each.id == self.node), None)
+            state = next(
+                (node_state for node_state in cib.status.all("node_state") if node_state.id == self.node), None
+            )
             return state.first("transient_attributes") if state is not None else None
         if self.scope == "tickets":
             return cib.status.first("tickets")
         return cib.section(self.scope)
 
     def set_value(self, cib: Cib, name: str, value: str) -> Cib:
-        """The CIB with a value set; missing sets and sections are created."""
+        """Return the CIB with a value set; missing sets and sections are created."""
         present = self.find_pairs(cib, name)
         if present:
             pair = present[0].pair
@@ -84,9 +86,9 @@ class AttributeLocation:
         return add_pair(cib, holder, self.set_tag, pair, set_id=self.new_set_id)
 
     def delete_value(self, cib: Cib, name: str) -> Cib:
-        """The CIB without the values with this name."""
-        for found in self.find_pairs(cib, name):
-            cib = delete_pair(cib, found)
+        """Return the CIB without the values with this name."""
+        for match in self.find_pairs(cib, name):
+            cib = delete_pair(cib, match)
         return cib
 
     @property
@@ -97,10 +99,12 @@ class AttributeLocation:
         return self.set_id or _FIRST_SETS.get(self.scope, kind + ending)
 
     def _ensure_owner(self, cib: Cib) -> Cib:
-        """The CIB with the element that contains the sets, created if it is missing."""
+        """Return the CIB with the element that contains the sets, created if it is missing."""
         if self._find_owner(cib) is None and self.scope == "status":
             attributes = Element("transient_attributes", {"id": self.node})
-            state = next((each for each in cib.status.all("node_state") if each.id == self.node), None)
+            state = next(
+                (node_state for node_state in cib.status.all("node_state") if node_state.id == self.node), None
+            )
             if state is not None:
                 return cib.edit(state, state.with_child(attributes))
             return cib.with_section(cib.status.with_child(Element("node_state", {"id": self.node}, (attributes,))))
@@ -115,6 +119,6 @@ class AttributeLocation:
 
 
 def get_stored_value(place: AttributeLocation, cib: Cib, name: str) -> str | None:
-    """The first value with this name; None if there is none."""
-    found = place.find_pairs(cib, name)
-    return found[0].value if found else None
+    """Return the first value with this name; None if there is none."""
+    pairs = place.find_pairs(cib, name)
+    return pairs[0].value if pairs else None

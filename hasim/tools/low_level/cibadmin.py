@@ -156,7 +156,7 @@ def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> 
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
-    """The section that --scope names; an unknown one means the whole CIB."""
+    """Return the section that --scope names; an unknown one means the whole CIB."""
     name = parsed.get("scope")
     return name if name in _SECTIONS else ""
 
@@ -168,7 +168,7 @@ def _select(cib: Cib, parsed: ParsedArgs) -> list[XPathMatch]:
     except XPathError:
         return []
     return [
-        match for match in matches if not scope or scope in {each.tag for each in (*match.ancestors, match.element)}
+        match for match in matches if not scope or scope in {step.tag for step in (*match.ancestors, match.element)}
     ]
 
 
@@ -177,10 +177,10 @@ def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
         scope = _get_scope(parsed)
         element = cib.root
         if scope:
-            found = _get_section(cib, scope)
-            if found is None:
+            result = _get_section(cib, scope)
+            if result is None:
                 raise _make_request_error(context, "No such device or address", "cib_query")
-            element = found
+            element = result
         context.out(_serialize(context, _strip_children(element, parsed)))
         return 0
     matches = _select(cib, parsed)
@@ -191,8 +191,8 @@ def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
         context.out("".join(f"{match.element.id if bare else match.path}\n" for match in matches))
         return 0
     elements = [_strip_children(match.element, parsed) for match in matches]
-    found = elements[0] if len(elements) == 1 else Element("xpath-query", {}, tuple(elements))
-    context.out(_serialize(context, found))
+    result = elements[0] if len(elements) == 1 else Element("xpath-query", {}, tuple(elements))
+    context.out(_serialize(context, result))
     return 0
 
 
@@ -211,7 +211,7 @@ def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
 
 
 def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
-    """The error for a refused request. On a live cluster, 2.1.5 also names the request."""
+    """Return the error for a refused request. On a live cluster, 2.1.5 also names the request."""
     if context.dialect.has_early_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
         return _CibadminError(f"Call {call} failed (-6): {reason}", status)

@@ -67,9 +67,9 @@ def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 
 def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> ParsedArgs:
-    """The command line with -p replaced by -n and the name of the promotion score, by default with the lifetime reboot.
+    """Replace -p by -n with the name of the promotion score; the lifetime defaults to reboot.
 
-    Raises _Refused if no resource is named and the tool is not called by a resource agent.
+    Raises _RequestError if no resource is named and the tool is not called by a resource agent.
     """
     if "promotion" not in parsed:
         return parsed
@@ -94,24 +94,26 @@ def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
     if "pattern" in parsed and command != "query" and place.scope != "status":
         only = "pattern can only be used with query, or with till-reboot update or delete"
         raise _RequestError(f"crm_attribute: Error: {only}", 64)
-    stateless = place.scope == "status" and not any(each.id == place.node for each in cib.status.all("node_state"))
+    stateless = place.scope == "status" and not any(
+        node_state.id == place.node for node_state in cib.status.all("node_state")
+    )
     if command != "query" and stateless and not context.cluster.live and "pattern" not in parsed:
         return _handle_missing_node_state(context, parsed, place, command)
     return _COMMANDS[command](context, cib, parsed, place, node)
 
 
 def _resolve_location(context: ProgramContext, parsed: ParsedArgs) -> tuple[AttributeLocation, str]:
-    """The place of the attribute in the CIB, and the name of its node. Raises _Refused for an unknown node or scope."""
+    """Return the attribute's location and node name. Raises _RequestError for an unknown node or scope."""
     cib, scope = context.cluster.query(), _get_scope(parsed)
     id, name = "", ""
     if scope not in ("crm_config", "tickets"):
         name = parsed.get("node") or context.node or context.environment.get("HOSTNAME", "localhost")
-        found = find_node_id(cib, name)
-        if found is None:
+        node_id = find_node_id(cib, name)
+        if node_id is None:
             raise _RequestError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
         if not scope:
             raise _RequestError("crm_attribute: Error performing operation: No message of desired type", 76)
-        id = found if scope in ("nodes", "status") else ""
+        id = node_id if scope in ("nodes", "status") else ""
     return AttributeLocation(scope, id, "utilization" in parsed, parsed.get("set-name"), parsed.get("id")), name
 
 
@@ -130,7 +132,7 @@ def _report_unset(context: ProgramContext, name: str, value: str, place: Attribu
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
-    """The scope that the options select; empty for an unknown one."""
+    """Return the scope that the options select; empty for an unknown one."""
     given = parsed.get("type") or parsed.get("lifetime")
     if given in _SCOPES:
         return _SCOPES[given]
@@ -146,7 +148,7 @@ def _report_missing(context: ProgramContext) -> int:
 
 
 def _find_pairs(cib: Cib, parsed: ParsedArgs, place: AttributeLocation) -> list[NvpairMatch]:
-    """The pairs that the options select by name or by pattern."""
+    """Return the pairs that the options select by name or by pattern."""
     pattern = parsed.get("pattern")
     if not pattern:
         return place.find_pairs(cib, parsed.get("name")) if parsed.get("name") or "name" not in parsed else []
@@ -154,62 +156,64 @@ def _find_pairs(cib: Cib, parsed: ParsedArgs, place: AttributeLocation) -> list[
         expression = re.compile(pattern)
     except re.error:
         return []
-    return [each for each in _list_all_pairs(cib, place) if expression.search(each.pair.get("name") or "")]
+    return [match for match in _list_all_pairs(cib, place) if expression.search(match.pair.get("name") or "")]
 
 
 def _list_all_pairs(cib: Cib, place: AttributeLocation) -> list[NvpairMatch]:
-    """All pairs in a place, from which a pattern selects; --id is ignored."""
+    """Return all pairs in a place, from which a pattern selects; --id is ignored."""
     return replace(place, pair_id="").find_pairs(cib)
 
 
 def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: AttributeLocation, node: str) -> int:
-    found = [(each.pair.get("name") or "", each.value) for each in _find_pairs(cib, parsed, place)]
+    rows = [(match.pair.get("name") or "", match.value) for match in _find_pairs(cib, parsed, place)]
     host: dict[str, str] = {}
     choice = len(_list_all_pairs(cib, place)) if "pattern" in parsed else 0
-    if not found and choice == 1:
+    if not rows and choice == 1:
         return 0
-    if not found and not choice and "default" in parsed:
+    if not rows and not choice and "default" in parsed:
         name = parsed.get("pattern") or parsed.get("name")
-        found, host = [(name, parsed.get("default"))], {"host": node} if node else {}
-    if not found:
+        rows, host = [(name, parsed.get("default"))], {"host": node} if node else {}
+    if not rows:
         return _report_missing(context)
-    for each, value in found:
+    for attribute, value in rows:
         quiet, id = "quiet" in parsed, parsed.get("id")
-        known, named = f"id={id}" if id else "", f"name={each}" if each else ""
+        known, named = f"id={id}" if id else "", f"name={attribute}" if attribute else ""
         context.out(f"{value}\n" if quiet else f"scope={place.scope} {known} {named} value={value}\n")
-        attributes = {"name": each} if each else {}
+        attributes = {"name": attribute} if attribute else {}
         attributes |= {"value": value, "scope": place.scope, **({"id": id} if id else {}), **host}
         parsed.content.append(Element("attribute", attributes))
     return 0
 
 
 def _update(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: AttributeLocation, node: str) -> int:
-    value, found = parsed.get("update"), _find_pairs(cib, parsed, place)
+    value, matches = parsed.get("update"), _find_pairs(cib, parsed, place)
     name = parsed.get("name") or parsed.get("id")
     if not name and "pattern" not in parsed:
         return context.fail("crm_attribute: Error performing operation: Invalid argument", 70)
     if "pattern" in parsed and not _list_all_pairs(cib, place):
         return _report_missing(context)
-    if len(found) > 1 and "pattern" not in parsed:
-        _report_multiple(context, parsed, found, parsed.get("name"))
+    if len(matches) > 1 and "pattern" not in parsed:
+        _report_multiple(context, parsed, matches, parsed.get("name"))
         choose = "Please choose from one of the matches below and supply the 'id' with --attr-id"
         return context.fail(f"crm_attribute: {choose}", 109)
-    names = [each.pair.get("name") or "" for each in found] if found else [name] if "pattern" not in parsed else []
-    for each in names:
+    names = (
+        [match.pair.get("name") or "" for match in matches] if matches else [name] if "pattern" not in parsed else []
+    )
+    for attribute in names:
         if place.scope == "status" and context.cluster.live and not place.utilization:
-            context.cluster.update_attribute(node, each, value)
+            context.cluster.update_attribute(node, attribute, value)
             continue
-        changed = place.set_value(context.cluster.query(), each, value)
+        changed = place.set_value(context.cluster.query(), attribute, value)
         if find_schema_violations(changed):
-            _report_unset(context, each, value, place, "Update does not conform to the configured schema")
+            _report_unset(context, attribute, value, place, "Update does not conform to the configured schema")
             return context.fail("crm_attribute: Error performing operation: Unknown error 1016", _INVALID)
         _store(context, changed)
     return 0
 
 
-def _report_multiple(context: ProgramContext, parsed: ParsedArgs, found: list[NvpairMatch], name: str) -> None:
+def _report_multiple(context: ProgramContext, parsed: ParsedArgs, duplicates: list[NvpairMatch], name: str) -> None:
     if "quiet" not in parsed:
-        matches = "".join(f"  Value: {each.value} \t(id={each.pair.id})\n" for each in found)
+        matches = "".join(f"  Value: {match.value} \t(id={match.pair.id})\n" for match in duplicates)
         context.out(f"Multiple attributes match name={name}\n{matches}")
 
 
@@ -217,20 +221,20 @@ def _delete(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: Attrib
     name = parsed.get("name")
     if not name and "pattern" not in parsed:
         return context.fail("crm_attribute: Error: must specify attribute name or pattern to delete", 64)
-    found = _find_pairs(cib, parsed, place)
-    if len(found) > 1 and "pattern" not in parsed:
-        _report_multiple(context, parsed, found, name)
+    matches = _find_pairs(cib, parsed, place)
+    if len(matches) > 1 and "pattern" not in parsed:
+        _report_multiple(context, parsed, matches, name)
         return 0
     kind = "option" if place.scope in ("crm_config", "tickets") else "attribute"
-    for each in found:
-        named = each.pair.get("name") or ""
+    for match in matches:
+        named = match.pair.get("name") or ""
         if place.scope == "status" and context.cluster.live and not place.utilization:
             context.cluster.update_attribute(node, named, None)
             continue
-        _store(context, delete_pair(context.cluster.query(), each))
+        _store(context, delete_pair(context.cluster.query(), match))
         if "quiet" not in parsed:
             where = f" set={place.set_id}" if place.set_id else ""
-            context.out(f"Deleted {place.scope} {kind}: id={each.pair.id}{where} name={named}\n")
+            context.out(f"Deleted {place.scope} {kind}: id={match.pair.id}{where} name={named}\n")
     return 0
 
 

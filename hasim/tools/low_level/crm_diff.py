@@ -45,10 +45,10 @@ def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
         return context.fail(f"Could not parse the {error} XML fragment", _DATA)
     if "patch" in parsed:
         return _patch(context, old, new)
-    found = _compare(old, new, parsed)
-    if found is None:
+    patch = _compare(old, new, parsed)
+    if patch is None:
         return 0
-    context.out(write_xml(found, own_writer=True))
+    context.out(write_xml(patch, own_writer=True))
     return 1
 
 
@@ -69,10 +69,10 @@ def _compare(old: Element, new: Element, parsed: ParsedArgs) -> Element | None:
     release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdigit())
     if release < _VERSION_2 and old != new:
         raise Unsupported("differences in the format of CIBs before feature set 3.0.9", old.tag, "")
-    found = create_patchset(old, new, versions="no-version" not in parsed)
-    if found is None or "cib" not in parsed:
-        return found
-    return found.with_attributes({"digest": versioned_digest(new)})
+    patch = create_patchset(old, new, versions="no-version" not in parsed)
+    if patch is None or "cib" not in parsed:
+        return patch
+    return patch.with_attributes({"digest": versioned_digest(new)})
 
 
 def _patch(context: ProgramContext, old: Element, patch: Element) -> int:

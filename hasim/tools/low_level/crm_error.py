@@ -34,10 +34,10 @@ Meaning = tuple[int, str, str]
 def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
     """explain the given numbers; without any, list all."""
     listing = "list" in parsed or not parsed.words
-    found = (
+    codes = (
         _list_codes(parsed) if listing else (_describe_code(_parse_leading_int(word), parsed) for word in parsed.words)
     )
-    for number, name, text in found:
+    for number, name, text in codes:
         named = {"name": name} if "name" in parsed else {}
         parsed.content.append(Element("result-code", {"code": str(number), **named, "description": text}))
         if listing:

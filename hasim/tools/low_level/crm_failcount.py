@@ -41,10 +41,10 @@ def crm_failcount(context: ProgramContext, parsed: ParsedArgs) -> int:
     if "update" in parsed and parsed.get("update") != "0":
         context.err("warning: ignoring deprecated option '-v' with nonzero value\n")
     node = parsed.get("node") or (context.node if context.dialect.has_early_options else "")
-    wrong = _report_usage_error(parsed, node, delete)
-    if wrong:
+    error = _report_usage_error(parsed, node, delete)
+    if error:
         context.out(_get_usage())
-        return context.fail(f"error: {wrong}", 64)
+        return context.fail(f"error: {error}", 64)
     return _delete(context, parsed, node) if delete else _query(context, parsed, node)
 
 
@@ -72,7 +72,9 @@ def _query(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
         context.err(f"crm_attribute: Could not map name={node} to a UUID\n")
         context.out(f"scope=status  name=fail-count-{resource}{ending} value=\n")
         return 0
-    exact = operation or any(each.id == id and each.get("uname") == node for each in cib.status.all("node_state"))
+    exact = operation or any(
+        node_state.id == id and node_state.get("uname") == node for node_state in cib.status.all("node_state")
+    )
     total = _sum_failcounts(cib, id, resource, ending) if exact else 0
     value = "INFINITY" if total >= INFINITY else str(total)
     quiet = "quiet" in parsed or "quieter" in parsed
@@ -83,9 +85,9 @@ def _query(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
 def _sum_failcounts(cib: Cib, id: str, resource: str, ending: str) -> int:
     pattern = re.compile(re.escape(f"fail-count-{resource}") + (re.escape(ending) if ending else "(#.+)?"))
     total = 0
-    for found in AttributeLocation("status", id).find_pairs(cib):
-        if pattern.fullmatch(found.pair.get("name") or ""):
-            total = add(total, parse_score(found.value))
+    for match in AttributeLocation("status", id).find_pairs(cib):
+        if pattern.fullmatch(match.pair.get("name") or ""):
+            total = add(total, parse_score(match.value))
     return total
 
 

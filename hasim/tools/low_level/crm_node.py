@@ -77,7 +77,7 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 
 
 def _format_node_id(context: ProgramContext, member: ClusterMember) -> int:
-    """The id of a node as the tool prints it: 2.1.5 prints -1 for ids of more than 31 bits."""
+    """Return the id of a node as the tool prints it: 2.1.5 prints -1 for ids of more than 31 bits."""
     return -1 if context.dialect.misreads_large_node_ids and member.node_id > _LARGEST else member.node_id
 
 
@@ -99,8 +99,8 @@ def _remove(context: ProgramContext, members: list[ClusterMember], parsed: Parse
     if any(member.name == name and member.state == "member" for member in members):
         return context.fail(f"crm_node: Node {name} is still active: stop the cluster on it first", 1)
     cib = context.cluster.query()
-    found = next((each for each in cib.nodes.all("node") if each.get("uname") == name), None)
-    if found is not None:
-        context.cluster.replace(cib.edit(found, None), client="crm_node", user=context.user)
+    entry = next((node for node in cib.nodes.all("node") if node.get("uname") == name), None)
+    if entry is not None:
+        context.cluster.replace(cib.edit(entry, None), client="crm_node", user=context.user)
     context.cluster.remove_node(name)
     return 0

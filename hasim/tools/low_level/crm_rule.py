@@ -81,10 +81,10 @@ def _check(context: ProgramContext, cib: Cib, id: str, now: datetime, parsed: Pa
 
 
 def _evaluate_rule(cib: Cib, id: str, now: datetime) -> tuple[int, str]:
-    rule = next((each for each in cib.configuration.walk() if each.tag == "rule" and each.id == id), None)
+    rule = next((element for element in cib.configuration.walk() if element.tag == "rule" and element.id == id), None)
     if rule is None:
         raise _UndeterminedError("Rule not found", _MISSING)
-    dates = [each for each in rule.walk() if each.tag == "date_expression"]
+    dates = [element for element in rule.walk() if element.tag == "date_expression"]
     if not dates:
         raise _UndeterminedError("Rule does not have a date expression", _UNSUPPORTED)
     if len(dates) > 1:
@@ -119,7 +119,7 @@ def _evaluate_years(expression: Element, now: datetime) -> tuple[int, str]:
         raise _UndeterminedError(
             "Rule must either not use date_spec, or use date_spec with years= but not moon=", _UNSUPPORTED
         )
-    numbers = [int(each) for each in re.findall(r"\d+", years)]
+    numbers = [int(year) for year in re.findall(r"\d+", years)]
     if numbers and now.year < numbers[0]:
         return _EARLY, _IN_WORDS[_EARLY]
     if numbers and now.year > numbers[-1] and not years.endswith("-"):

@@ -83,10 +83,10 @@ def _query(context: ProgramContext, command: str) -> int:
     if command == "display":
         context.out(write_xml(shadow.root, own_writer=True))
         return 0
-    found = create_patchset(context.cluster.query().root, shadow.root)
-    if found is not None:
-        context.out(write_xml(found, own_writer=True))
-    return 0 if found is None else 1
+    patch = create_patchset(context.cluster.query().root, shadow.root)
+    if patch is not None:
+        context.out(write_xml(patch, own_writer=True))
+    return 0 if patch is None else 1
 
 
 def _report_missing_file(context: ProgramContext, name: str) -> int:
@@ -95,9 +95,9 @@ def _report_missing_file(context: ProgramContext, name: str) -> int:
 
 def _change(context: ProgramContext, parsed: ParsedArgs, command: str, name: str) -> int:
     path = get_shadow_path(context, name)
-    there = context.files.exists(path)
+    exists = context.files.exists(path)
     if command in ("create", "create-empty"):
-        if there and "force" not in parsed:
+        if exists and "force" not in parsed:
             return context.fail(
                 f"A shadow instance '{name}' already exists.\n  To prevent accidental destruction of the cluster,"
                 " the --force flag is required in order to proceed.",
@@ -105,13 +105,13 @@ def _change(context: ProgramContext, parsed: ParsedArgs, command: str, name: str
             )
         return _create(context, parsed, name, empty=command == "create-empty")
     if command == "reset":
-        return _create(context, parsed, name, empty=False) if there else _report_missing_file(context, name)
+        return _create(context, parsed, name, empty=False) if exists else _report_missing_file(context, name)
     if command == "delete":
-        if there:
+        if exists:
             context.files.remove(path)
         context.out(_UNSET)
         return 0
-    if not there:
+    if not exists:
         return _report_missing_file(context, name)
     if command == "commit":
         return _commit(context, parsed, path)

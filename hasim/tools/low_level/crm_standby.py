@@ -52,9 +52,9 @@ def crm_standby(context: ProgramContext, parsed: ParsedArgs) -> int:
     return run_program(context, "crm_attribute", [*words, *default, "-G"])
 
 
-def _delete(context: ProgramContext, words: list[str], one: bool) -> int:
+def _delete(context: ProgramContext, words: list[str], single: bool) -> int:
     """Delete the setting; without a lifetime both the permanent and the transient one, ignoring errors."""
-    if one:
+    if single:
         return run_program(context, "crm_attribute", [*words, "-D"])
     for lifetime in ("forever", "reboot"):
         run_program(context, "crm_attribute", [*words, "-D", "-l", lifetime])
@@ -62,7 +62,7 @@ def _delete(context: ProgramContext, words: list[str], one: bool) -> int:
 
 
 def _build_query_options(context: ProgramContext, node: str) -> list[str]:
-    """The options that query the permanent setting if there is one, else the transient one with the default off."""
+    """Build the options that query the permanent setting if it exists, else the transient one (default: off)."""
     try:
         cib = context.cluster.query()
     except NotConnectedError:

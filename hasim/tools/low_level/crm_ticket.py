@@ -78,7 +78,7 @@ def _run(context: ProgramContext, parsed: ParsedArgs, command: str) -> int:
 
 
 def _collect_tickets(context: ProgramContext, cib: Cib) -> list[Ticket]:
-    """All tickets in the status section and in constraints."""
+    """Return all tickets in the status section and in constraints."""
     cluster = unpack_working_set(cib, int(context.now), context.dialect)
     add_constraints(cluster)
     return sort_tickets(cluster)
@@ -107,11 +107,13 @@ def _format_ticket(context: ProgramContext, ticket: Ticket, details: bool) -> st
 
 
 def _list_attributes(ticket: Ticket) -> list[tuple[str, str]]:
-    return sort_in_hash_order([each for each in ticket.attributes.items() if each[0] != "id"], lambda pair: pair[0])
+    return sort_in_hash_order(
+        [attribute for attribute in ticket.attributes.items() if attribute[0] != "id"], lambda pair: pair[0]
+    )
 
 
 def _format_attribute(context: ProgramContext, name: str, value: str) -> str:
-    """The text for a ticket's attribute; a time is shown as a date."""
+    """Return the text for a ticket's attribute; a time is shown as a date."""
     if name not in _TIMES:
         return value
     try:
@@ -122,27 +124,29 @@ def _format_attribute(context: ProgramContext, name: str, value: str) -> str:
 
 def _get_state(cib: Cib, ticket: str) -> Element | None:
     tickets = cib.status.first("tickets")
-    return next((each for each in tickets.all("ticket_state") if each.id == ticket), None) if tickets else None
+    return next((state for state in tickets.all("ticket_state") if state.id == ticket), None) if tickets else None
 
 
 def _print_xml(context: ProgramContext, cib: Cib, parsed: ParsedArgs, command: str) -> int:
     wanted = parsed.get("ticket")
     if command == "constraints":
-        found = [each for each in cib.constraints.all("rsc_ticket") if wanted in ("", each.get("ticket"))]
+        elements = [
+            constraint for constraint in cib.constraints.all("rsc_ticket") if wanted in ("", constraint.get("ticket"))
+        ]
         title, doing = "Constraints XML", "show ticket constraints"
     else:
-        whole = _get_state(cib, wanted) if wanted else cib.status.first("tickets")
-        found = [whole] if whole is not None else []
+        state = _get_state(cib, wanted) if wanted else cib.status.first("tickets")
+        elements = [state] if state is not None else []
         title, doing = "State XML", "query ticket XML"
-    if not found:
+    if not elements:
         return context.fail(f"crm_ticket: Could not {doing}: No such device or address", _MISSING)
-    shown = found[0] if len(found) == 1 else Element("xpath-query", {}, tuple(found))
+    shown = elements[0] if len(elements) == 1 else Element("xpath-query", {}, tuple(elements))
     context.out(f"{title}:\n\n{write_xml(shown)}")
     return 0
 
 
 def _get(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
-    ticket = next((each for each in _collect_tickets(context, cib) if each.id == parsed.get("ticket")), None)
+    ticket = next((ticket for ticket in _collect_tickets(context, cib) if ticket.id == parsed.get("ticket")), None)
     value = ticket.attributes.get(parsed.get("get-attr")) if ticket is not None else None
     if value is None and "default" in parsed:
         value = parsed.get("default")
@@ -154,7 +158,7 @@ def _get(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
 
 def _clean_up(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
     wanted, force = parsed.get("ticket"), "force" in parsed
-    ticket = next((each for each in _collect_tickets(context, cib) if each.id == wanted), None)
+    ticket = next((ticket for ticket in _collect_tickets(context, cib) if ticket.id == wanted), None)
     if ticket is None and not force:
         return context.fail(f"crm_ticket: No such ticket '{wanted}'", _MISSING)
     if ticket is not None and ticket.granted and not force:
@@ -188,7 +192,7 @@ def _change(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
 
 
 def _collect_changes(parsed: ParsedArgs) -> dict[str, str | None]:
-    """The attributes to change: None deletes one, an empty text means that the value is missing."""
+    """Return the attributes to change: None deletes one, an empty string means that the value is missing."""
     fixed = {"grant": ("granted", "true"), "revoke": ("granted", "false")}
     fixed |= {"standby": ("standby", "true"), "activate": ("standby", "false")}
     changes: dict[str, str | None] = {}

@@ -96,7 +96,7 @@ def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
 
 
 def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
-    """The lines that crm_verify prints with two -V, ending with the verdict if there is one, and its exit status."""
+    """Return the output of ``crm_verify -VV``, including any verdict, and the exit status."""
     lines, status = verify_configuration(cib, dialect)
     if status or cib.root.first("status") is None:
         return lines, status
@@ -115,10 +115,12 @@ def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
 
 
 def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
-    """The errors about recurring operations with the same name and interval as an earlier one of the same primitive."""
-    for primitive in (each for each in cib.resources.walk() if each.tag == "primitive"):
+    """Report recurring operations that repeat the name and interval of an earlier one in the same primitive."""
+    for primitive in (element for element in cib.resources.walk() if element.tag == "primitive"):
         seen: dict[tuple[str | None, int], str] = {}
-        for operation in (each for operations in primitive.all("operations") for each in operations.all("op")):
+        for operation in (
+            operation for operations in primitive.all("operations") for operation in operations.all("op")
+        ):
             key = operation.get("name"), parse_milliseconds(operation.get("interval"))
             if key[1] > 0 and key in seen:
                 reason = "do not use same name and interval combination more than once per resource"

@@ -70,8 +70,8 @@ def _show_pacemakerd(context: ProgramContext, parsed: ParsedArgs) -> None:
         raise Unsupported("crmadmin --pacemakerd on a Pacemaker Remote node")
     date = context.format_iso_date(launcher.checked)
     state = "shutting_down" if "shutting down" in launcher.state else "running"
-    whole = f"Status of pacemakerd: '{launcher.state}' (last updated {date})"
-    context.out(f"{state if 'quiet' in parsed else whole}\n")
+    line = f"Status of pacemakerd: '{launcher.state}' (last updated {date})"
+    context.out(f"{state if 'quiet' in parsed else line}\n")
     attributes = {"sys_from": "pacemakerd", "state": state, "last_updated": date}
     parsed.content.append(Element("pacemakerd", attributes))
 
@@ -91,22 +91,22 @@ def _show_status(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 def _show_nodes(context: ProgramContext, parsed: ParsedArgs) -> None:
     wanted = (parsed.get("nodes") or "all").split(",")
-    found = [each for each in _list_nodes(context) if "all" in wanted or each[0] in wanted]
-    for kind, name, id in found:
+    selected = [node for node in _list_nodes(context) if "all" in wanted or node[0] in wanted]
+    for kind, name, id in selected:
         if "bash" in parsed:
             context.out(f"export {name}={id}\n")
         elif "quiet" in parsed:
             context.out(f"{name}\n")
         else:
             context.out(f"{kind} node: {name} ({id})\n")
-    if not found:
+    if not selected:
         context.out("No nodes configured\n")
-    nodes = (Element("node", {"type": kind, "name": name, "id": id}) for kind, name, id in found)
+    nodes = (Element("node", {"type": kind, "name": name, "id": id}) for kind, name, id in selected)
     parsed.content.append(Element("nodes", {}, tuple(nodes)))
 
 
 def _list_nodes(context: ProgramContext) -> Iterator[tuple[str, str, str]]:
-    """The kind, name and id of every node in the configuration, including remote and guest nodes."""
+    """Return the kind, name and id of every node in the configuration, including remote and guest nodes."""
     cluster = unpack_working_set(context.cluster.query(), int(context.now), context.dialect)
     words = {NodeKind.CLUSTER: "cluster", NodeKind.GUEST: "guest", NodeKind.REMOTE: "remote"}
     kinds = {node.id: words[node.kind] for node in cluster.nodes}

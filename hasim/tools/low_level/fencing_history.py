@@ -37,27 +37,27 @@ class FencingHistory:
     full: bool = False
 
     def select(self, *phases: FencePhase) -> list[FenceOperation]:
-        """The operations to show that are in one of these phases."""
+        """Return the operations to show that are in one of these phases."""
         chosen = self.operations if self.full else _deduplicate(self.operations)
-        return [one for one in chosen if one.phase in phases]
+        return [operation for operation in chosen if operation.phase in phases]
 
 
 def _deduplicate(operations: Sequence[FenceOperation]) -> list[FenceOperation]:
     kept: list[FenceOperation] = []
-    for one in operations:
-        if not one.ended or not any(_is_duplicate(one, other) for other in kept):
-            kept.append(one)
+    for operation in operations:
+        if not operation.ended or not any(_is_duplicate(operation, other) for other in kept):
+            kept.append(operation)
     return kept
 
 
-def _is_duplicate(one: FenceOperation, other: FenceOperation) -> bool:
-    if (one.target, one.action, one.phase) != (other.target, other.action, other.phase):
+def _is_duplicate(operation: FenceOperation, other: FenceOperation) -> bool:
+    if (operation.target, operation.action, operation.phase) != (other.target, other.action, other.phase):
         return False
-    return one.phase is FencePhase.DONE or one.delegate == other.delegate
+    return operation.phase is FencePhase.DONE or operation.delegate == other.delegate
 
 
 def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool = False) -> FencingHistory:
-    """The history of the local fencer; empty without one. ``calendar`` selects the older format of times."""
+    """Return the history of the local fencer; empty without one. ``calendar`` selects the older format of times."""
     cluster = context.cluster
     if not isinstance(cluster, FencerClient):
         return FencingHistory()
@@ -75,7 +75,7 @@ def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool =
 
 
 def format_fencing_action(action: str) -> str:
-    """The text for a fencing action.
+    """Return the text for a fencing action.
 
     >>> action_text("off"), action_text("reboot")
     ('turning off', 'reboot')
@@ -83,42 +83,45 @@ def format_fencing_action(action: str) -> str:
     return _WORDS.get(action, action)
 
 
-def format_fencing_summary(history: FencingHistory, one: FenceOperation) -> str:
-    """The line for an operation in crm_mon since 2.0."""
-    by = f" by {one.delegate}" if one.delegate and one.ended else ""
+def format_fencing_summary(history: FencingHistory, operation: FenceOperation) -> str:
+    """Return the line for an operation in crm_mon since 2.0."""
+    by = f" by {operation.delegate}" if operation.delegate and operation.ended else ""
     last = "" if history.full else "last "
-    text = f"{format_fencing_action(one.action)} of {one.target}{by} for {one.client}@{one.origin} {last}"
-    if not one.ended:
+    text = (
+        f"{format_fencing_action(operation.action)} of {operation.target}{by} "
+        f"for {operation.client}@{operation.origin} {last}"
+    )
+    if not operation.ended:
         return text + "pending"
-    text += f"{'successful' if one.phase is FencePhase.DONE else 'failed'} at {history.date(one)}"
-    return text + _format_later_success(history, one)
+    text += f"{'successful' if operation.phase is FencePhase.DONE else 'failed'} at {history.date(operation)}"
+    return text + _format_later_success(history, operation)
 
 
-def _format_later_success(history: FencingHistory, one: FenceOperation) -> str:
-    """The remark that a later attempt succeeded, or an empty text."""
-    if one.phase is not FencePhase.FAILED:
+def _format_later_success(history: FencingHistory, operation: FenceOperation) -> str:
+    """Return the note that a later attempt succeeded, or an empty string."""
+    if operation.phase is not FencePhase.FAILED:
         return ""
     for other in history.operations:
-        if other is one:
+        if other is operation:
             break
-        if (other.phase, other.target, other.action) == (FencePhase.DONE, one.target, one.action):
+        if (other.phase, other.target, other.action) == (FencePhase.DONE, operation.target, operation.action):
             return (
                 " (a later attempt"
-                + (f" from {other.delegate}" if other.delegate != one.delegate else "")
+                + (f" from {other.delegate}" if other.delegate != operation.delegate else "")
                 + " succeeded)"
             )
     return ""
 
 
-def format_fencing_event(one: FenceOperation, date: str, *, last: bool = False) -> str:
-    """The line for an operation in stonith_admin --history; ``last`` is set if only the last success is shown."""
-    head = f"{format_fencing_action(one.action)} of {one.target}"
-    if not one.ended:
-        return f"{head} pending: client={one.client}, origin={one.origin}"
-    said = "successful" if one.phase is FencePhase.DONE else "failed"
-    delegate = f"delegate={one.delegate}, " if one.delegate else ""
+def format_fencing_event(operation: FenceOperation, date: str, *, last: bool = False) -> str:
+    """Format an operation for ``stonith_admin --history``; `last` is set if only the last success is shown."""
+    head = f"{format_fencing_action(operation.action)} of {operation.target}"
+    if not operation.ended:
+        return f"{head} pending: client={operation.client}, origin={operation.origin}"
+    outcome = "successful" if operation.phase is FencePhase.DONE else "failed"
+    delegate = f"delegate={operation.delegate}, " if operation.delegate else ""
     when = "last-successful" if last else "completed"
-    return f"{head} {said}: {delegate}client={one.client}, origin={one.origin}, {when}='{date}'"
+    return f"{head} {outcome}: {delegate}client={operation.client}, origin={operation.origin}, {when}='{date}'"
 
 
 _PHASES = {FencePhase.DONE: "success", FencePhase.FAILED: "failed"}
@@ -127,29 +130,34 @@ _EXECUTING = "1"
 
 
 def build_fencing_elements(history: FencingHistory) -> list[Element]:
-    """The XML elements of all operations to show."""
-    return [build_fencing_element(history, one) for one in history.select(*FencePhase)]
+    """Return the XML elements of all operations to show."""
+    return [build_fencing_element(history, operation) for operation in history.select(*FencePhase)]
 
 
-def build_fencing_element(history: FencingHistory, one: FenceOperation) -> Element:
-    """The XML element of an operation."""
-    attributes = {"action": one.action, "target": one.target, "client": one.client, "origin": one.origin}
-    attributes["status"] = _PHASES.get(one.phase, "pending")
-    if not one.ended:
+def build_fencing_element(history: FencingHistory, operation: FenceOperation) -> Element:
+    """Return the XML element of an operation."""
+    attributes = {
+        "action": operation.action,
+        "target": operation.target,
+        "client": operation.client,
+        "origin": operation.origin,
+    }
+    attributes["status"] = _PHASES.get(operation.phase, "pending")
+    if not operation.ended:
         attributes["extended-status"] = _EXECUTING
-    if one.delegate:
-        attributes["delegate"] = one.delegate
-    if one.ended:
-        attributes["completed"] = history.date(one)
+    if operation.delegate:
+        attributes["delegate"] = operation.delegate
+    if operation.ended:
+        attributes["completed"] = history.date(operation)
     return Element("fence_event", attributes)
 
 
-def format_legacy_fencing(history: FencingHistory, one: FenceOperation) -> list[str]:
-    """The lines for an operation in crm_mon of Pacemaker 1.1."""
-    head = f"* {format_fencing_action(one.action)} of {one.target}"
-    if not one.ended:
-        return [f"{head} pending: client={one.client}, origin={one.origin}"]
-    said = "successful" if one.phase is FencePhase.DONE else "failed"
-    word = "completed" if history.full else f"last-{said}"
-    text = f"{head} {said}: delegate={one.delegate}, client={one.client}, origin={one.origin},"
-    return [text, f"    {word}='{history.date(one)}'"]
+def format_legacy_fencing(history: FencingHistory, operation: FenceOperation) -> list[str]:
+    """Return the lines for an operation in crm_mon of Pacemaker 1.1."""
+    head = f"* {format_fencing_action(operation.action)} of {operation.target}"
+    if not operation.ended:
+        return [f"{head} pending: client={operation.client}, origin={operation.origin}"]
+    outcome = "successful" if operation.phase is FencePhase.DONE else "failed"
+    word = "completed" if history.full else f"last-{outcome}"
+    text = f"{head} {outcome}: delegate={operation.delegate}, client={operation.client}, origin={operation.origin},"
+    return [text, f"    {word}='{history.date(operation)}'"]

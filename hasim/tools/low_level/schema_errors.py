@@ -21,15 +21,15 @@ Fault = list[tuple[Element | None, str]]
 
 
 def format_schema_errors(cib: Cib) -> list[str]:
-    """The lines about the first error; an empty list if none is found."""
+    """Return the lines about the first error; an empty list if none is found."""
     schema = CibSchema(cib.root.get("validate-with") or "")
     for section in (cib.resources, cib.constraints):
         for element in section.walk():
-            found = next(_find_errors(element, schema), None)
-            if found is not None:
+            error = next(_find_errors(element, schema), None)
+            if error is not None:
                 first = section.children[0]
-                found.append((first, f"Element {section.tag} has extra content: {first.tag}"))
-                return [_format_line(cib, *each) for each in found]
+                error.append((first, f"Element {section.tag} has extra content: {first.tag}"))
+                return [_format_line(cib, *line) for line in error]
     return []
 
 
@@ -74,7 +74,7 @@ def _format_line(cib: Cib, element: Element | None, text: str) -> str:
 
 
 def _find_line_number(cib: Cib, element: Element) -> int:
-    """The line number of an element in the document, whose first line is an XML declaration."""
+    """Return the line number of an element in the document, whose first line is an XML declaration."""
     mark = element.with_attributes({"mark-of-this-element": ""})
     lines = write_xml(cib.edit(element, mark).root).split("\n")
     return next(number for number, line in enumerate(lines, 2) if "mark-of-this-element" in line)

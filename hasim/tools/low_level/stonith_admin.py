@@ -92,12 +92,12 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 
 
 def _print_counted(
-    context: ProgramContext, parsed: ParsedArgs, names: list[str], what: str, title: str, *, item: str = "device"
+    context: ProgramContext, parsed: ParsedArgs, names: list[str], noun: str, title: str, *, item: str = "device"
 ) -> int:
     """Print a list and its length. In XML output each line is an element ``item`` with the name `item`."""
     for name in names:
         context.out(f"{name}\n")
-    context.out(f"{len(names)} {what}{'' if len(names) == 1 else 's'} found\n")
+    context.out(f"{len(names)} {noun}{'' if len(names) == 1 else 's'} found\n")
     attributes = {"name": item} if item else {}
     _print_list(parsed, title, [Element("item", attributes, (), name) for name in names])
     return 0
@@ -122,8 +122,8 @@ def _show_metadata(context: ProgramContext, parsed: ParsedArgs) -> int:
 def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
     agent = parsed.get("agent")
     missing = f"Validation of {agent} failed\nAgent {agent} not found\n"
-    said = Element("output", {"source": "stderr"}, (), f"Agent {agent} not found")
-    command = Element("command", {"code": "-2"}, (said,))
+    output = Element("output", {"source": "stderr"}, (), f"Agent {agent} not found")
+    command = Element("command", {"code": "-2"}, (output,))
     status = _query_agent(context, parsed, missing, context.out)
     if status == _NO_DEVICE:
         parsed.content.append(Element("validate", {"agent": agent, "valid": "false"}, (command,)))
@@ -146,15 +146,15 @@ def _list_registered(context: ProgramContext, access: FencerClient, parsed: Pars
 
 
 def _list(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
-    found = access.fence_devices(parsed.get("list"))
-    return _print_counted(context, parsed, found, "fence device", "registered fence devices")
+    devices = access.fence_devices(parsed.get("list"))
+    return _print_counted(context, parsed, devices, "fence device", "registered fence devices")
 
 
 def _list_targets(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
-    found = access.fence_targets(parsed.get("list-targets"))
-    if found is None:
+    targets = access.fence_targets(parsed.get("list-targets"))
+    if targets is None:
         return context.fail("Couldn't list targets: No such device", _NO_DEVICE)
-    return _print_counted(context, parsed, found, "fence target", "fence targets", item="")
+    return _print_counted(context, parsed, targets, "fence target", "fence targets", item="")
 
 
 def _query(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
@@ -176,25 +176,29 @@ def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedA
     history = get_fencing_history(context, full=True)
     if "broadcast" in parsed and "quiet" not in parsed:
         context.out("gather fencing-history from all nodes\n")
-    done = [one for one in operations if one.phase is FencePhase.DONE]
+    done = [operation for operation in operations if operation.phase is FencePhase.DONE]
     last = "verbose" not in parsed
     shown = done[:1] if last else operations
     if parsed.get("output-as") == "xml":
-        _print_list(parsed, "fencing history", [build_fencing_element(history, one) for one in shown])
+        _print_list(parsed, "fencing history", [build_fencing_element(history, operation) for operation in shown])
         return 0
     if "quiet" in parsed:
         text = f"{access.stage.start + done[0].completed // 1000}\n" if done else ""
         context.out(f"{text}0 events found\n")
         return 0
-    lines = [format_fencing_event(one, history.date(one), last=last) for one in shown]
+    lines = [format_fencing_event(operation, history.date(operation), last=last) for operation in shown]
     return _print_counted(context, parsed, lines, "event", "fencing history")
 
 
 def _show_last(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
     name = parsed.get("last")
     if "as-node-id" in parsed:
-        name = next((one.name for one in context.cluster.members() if str(one.node_id) == name), name)
-    done = [one for one in access.fence_history(name) if one.phase is FencePhase.DONE and one.action != "on"]
+        name = next((member.name for member in context.cluster.members() if str(member.node_id) == name), name)
+    done = [
+        operation
+        for operation in access.fence_history(name)
+        if operation.phase is FencePhase.DONE and operation.action != "on"
+    ]
     if not done:
         context.out(f"Node {parsed.get('last')} has never been fenced\n")
     else:
@@ -213,7 +217,7 @@ def _get_client_name(context: ProgramContext, parsed: ParsedArgs) -> str:
 
 
 def _parse_time(parsed: ParsedArgs, name: str, default: str) -> int:
-    """The value of a time option in ms, where a number without a unit means seconds; -1 stays -1."""
+    """Return the value of a time option in ms, where a number without a unit means seconds; -1 stays -1."""
     text = parsed.get(name, default)
     if text == "-1":
         return -1

@@ -1,6 +1,6 @@
-"""The findings of crm_verify about a configuration without regard to the status section.
+"""The checks of crm_verify that do not depend on the status section.
 
-The lines are those of crm_verify of Pacemaker 2.1.5 with two -V; the 1.1 generation writes them in another form. The
+The lines are those of crm_verify of Pacemaker 2.1.5 with two -V; dialect 1.1 writes them in another form. The
 exit status 78 means that the configuration is not valid.
 """
 
@@ -79,17 +79,17 @@ _OPTIONS: dict[str, Callable[[str], bool]] = {
 
 
 def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
-    """The lines about a configuration, and crm_verify's exit status: 0 or 78."""
+    """Return the lines about a configuration, and crm_verify's exit status: 0 or 78."""
     grammar = format_schema_errors(cib)
-    wrong = [*grammar, *find_schema_violations(cib, shape=not grammar)]
-    if wrong:
-        found = [("", "", line) for line in wrong]
-        found.append(("main", "error", "CIB did not pass schema validation"))
+    errors = [*grammar, *find_schema_violations(cib, shape=not grammar)]
+    if errors:
+        issues = [("", "", line) for line in errors]
+        issues.append(("main", "error", "CIB did not pass schema validation"))
     else:
-        found = list(_collect_issues(cib))
-    lines = [_format_line(*each, dialect) for each in found]
-    doubtful = any(function in ("pe__unpack_resource", "unpack_requires") for function, _, _ in found)
-    if wrong or any(level == "error" for _, level, _ in found):
+        issues = list(_collect_issues(cib))
+    lines = [_format_line(*issue, dialect) for issue in issues]
+    doubtful = any(function in ("pe__unpack_resource", "unpack_requires") for function, _, _ in issues)
+    if errors or any(level == "error" for _, level, _ in issues):
         last = "Errors found during check: config not valid"
     elif doubtful:
         last = "Warnings found during check: config may not be valid"
@@ -107,7 +107,7 @@ def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
 
 
 def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
-    """The findings about a valid configuration as (function, level, text)."""
+    """Check a schema-valid configuration and yield its issues as (function, level, text)."""
     options = _get_properties(cib)
     yield from _check_properties(options)
     fencing = _get_boolean(options, "stonith-enabled", True)
@@ -127,10 +127,10 @@ def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
 
 
 def _get_properties(cib: Cib) -> dict[str, str]:
-    """The cluster properties; if several sets have the same one, the first counts."""
+    """Return the cluster properties; if several sets have the same one, the first counts."""
     options: dict[str, str] = {}
-    for each in cib.crm_config.all("cluster_property_set"):
-        for pair in each.all("nvpair"):
+    for nvset in cib.crm_config.all("cluster_property_set"):
+        for pair in nvset.all("nvpair"):
             options.setdefault(pair.get("name") or "", pair.get("value") or "")
     return options
 
@@ -154,7 +154,7 @@ def _get_boolean(options: dict[str, str], name: str, default: bool) -> bool:
 
 
 def _can_fence(cib: Cib, options: dict[str, str]) -> bool:
-    templates = {each.id: each for each in cib.resources.all("template")}
+    templates = {template.id: template for template in cib.resources.all("template")}
 
     def is_device(primitive: Element) -> bool:
         template = templates.get(primitive.get("template") or "")
@@ -164,7 +164,7 @@ def _can_fence(cib: Cib, options: dict[str, str]) -> bool:
         "0",
         "",
     )
-    return watchdog or any(each.tag == "primitive" and is_device(each) for each in cib.resources.walk())
+    return watchdog or any(element.tag == "primitive" and is_device(element) for element in cib.resources.walk())
 
 
 _RESOURCES = ("primitive", "group", "clone", "master", "bundle", "template")
@@ -180,10 +180,10 @@ _SET_READERS = {"rsc_location": "unpack_location_set", "rsc_order": "unpack_orde
 
 
 def _check_set_members(constraint: Element, resources: set[str]) -> tuple[Element, str] | None:
-    for each in constraint.all("resource_set"):
-        for member in each.all("resource_ref"):
+    for resource_set in constraint.all("resource_set"):
+        for member in resource_set.all("resource_ref"):
             if member.id not in resources:
-                return each, member.id
+                return resource_set, member.id
     return None
 
 
@@ -191,33 +191,33 @@ _COPIED = ("clone", "master", "bundle")
 
 
 def _collect_resource_ids(parent: Element) -> Iterator[str]:
-    """The ids of the resources that a constraint can name.
+    """Yield the ids of the resources that a constraint can name.
 
     Resources inside a clone or a bundle are not included, as they exist only as instances; see `_collect_history_ids`.
     """
-    for each in parent.children:
-        if each.tag in _RESOURCES:
-            yield each.id
-        if each.tag not in _COPIED:
-            yield from _collect_resource_ids(each)
+    for child in parent.children:
+        if child.tag in _RESOURCES:
+            yield child.id
+        if child.tag not in _COPIED:
+            yield from _collect_resource_ids(child)
 
 
 def _collect_history_ids(cib: Cib) -> Iterator[str]:
-    """The ids of primitives with operations in the status section; this includes those inside clones."""
-    configured = {each.id for each in cib.resources.walk() if each.tag == "primitive"}
-    for history in (each for each in cib.status.walk() if each.tag == "lrm_resource"):
+    """Yield the ids of primitives with operations in the status section; this includes those inside clones."""
+    configured = {element.id for element in cib.resources.walk() if element.tag == "primitive"}
+    for history in (element for element in cib.status.walk() if element.tag == "lrm_resource"):
         name = history.id.partition(":")[0]
         if name in configured and history.all("lrm_rsc_op"):
             yield name
 
 
 def _check_colocation_sets(constraint: Element, resources: set[str]) -> Iterator[tuple[str, str, str]]:
-    """The errors about unknown resources in a colocation's sets: in each sequential set, and in each pair of sets."""
+    """Report unknown resources in a colocation's sets, for each sequential set and each pair of sets."""
     before: str | None = None
-    for each in constraint.all("resource_set"):
-        unknown = next((member.id for member in each.all("resource_ref") if member.id not in resources), "")
-        if unknown and (each.get("sequential") or "true").lower() in _TRUE:
-            yield "unpack_colocation_set", "error", f"{each.id}: No resource found for {unknown}"
+    for resource_set in constraint.all("resource_set"):
+        unknown = next((member.id for member in resource_set.all("resource_ref") if member.id not in resources), "")
+        if unknown and (resource_set.get("sequential") or "true").lower() in _TRUE:
+            yield "unpack_colocation_set", "error", f"{resource_set.id}: No resource found for {unknown}"
         if before is not None and (before or unknown):
             yield "colocate_rsc_sets", "error", f"{constraint.id}: No resource found for {before or unknown}"
         before = unknown
@@ -240,15 +240,21 @@ def _check_location(location: Element) -> Iterator[tuple[str, str, str]]:
 
 def _check_constraints(cib: Cib, fencing: bool) -> Iterator[tuple[str, str, str]]:
     resources = set(_collect_resource_ids(cib.resources)) | set(_collect_history_ids(cib))
-    tags = {each.id: [member.id for member in each.all("obj_ref")] for each in cib.section("tags").all("tag")}
+    tags = {tag.id: [member.id for member in tag.all("obj_ref")] for tag in cib.section("tags").all("tag")}
     resources |= tags.keys()
     for constraint in cib.constraints.children:
         if constraint.tag == "rsc_location":
             yield from _check_location(constraint)
         function, names = _CONSTRAINED.get(constraint.tag, ("", ()))
-        found = (constraint.get(name) for name in names)
-        unknown = next((each for each in found if each is not None and each not in resources), None)
-        lost = next((each for each in tags.get(constraint.get("rsc") or "", ()) if each not in resources), None)
+        resource_ids = (constraint.get(name) for name in names)
+        unknown = next(
+            (resource_id for resource_id in resource_ids if resource_id is not None and resource_id not in resources),
+            None,
+        )
+        lost = next(
+            (resource_id for resource_id in tags.get(constraint.get("rsc") or "", ()) if resource_id not in resources),
+            None,
+        )
         if lost is not None and constraint.tag == "rsc_location":
             yield "unpack_location_set", "error", f"{constraint.get('rsc')}: No resource found for {lost}"
         in_sets = _check_set_members(constraint, resources)

@@ -1,4 +1,4 @@
-"""Findings about meta-attributes of resources, with the messages of Pacemaker 2.1.5's scheduler.
+"""The checks of crm_verify for resource meta-attributes, with the messages of Pacemaker 2.1.5.
 
 The effective meta-attributes of each resource are checked: its own, its template's, those of its containers and the
 defaults. A clone is checked once, and the resources inside it once for each instance.
@@ -25,12 +25,12 @@ _READ = ("primitive", "group", "clone", "master")
 
 
 def is_duration(value: str) -> bool:
-    """Whether a value is a duration."""
+    """Return whether a value is a duration."""
     return _TIME.fullmatch(value) is not None
 
 
 def check_number(value: str) -> Iterator[Finding]:
-    """The warnings about a text that should be a number."""
+    """Yield the warnings about a string that should be a number."""
     rest = _NUMBER.sub("", value, count=1) if _NUMBER.match(value) else value
     if rest == value:
         yield "scan_ll", "warning", f"Could not parse integer from '{value}' (using 0 instead): No digits found"
@@ -39,20 +39,20 @@ def check_number(value: str) -> Iterator[Finding]:
 
 
 def check_meta_attributes(cib: Cib, fencing: bool) -> Iterator[Finding]:
-    """The findings about all resources in their order; `fencing` says whether fencing is enabled."""
-    templates = {each.id: _get_pairs(each) for each in cib.resources.all("template")}
+    """Check all resources in order; `fencing` is whether fencing is enabled."""
+    templates = {template.id: _get_pairs(template) for template in cib.resources.all("template")}
     return _MetaValidator(templates, _get_defaults(cib), len(cib.nodes.all("node")), fencing).check_children(
         cib.resources, {}, ""
     )
 
 
 def _get_pairs(element: Element) -> dict[str, str]:
-    found: dict[str, str] = {}
-    for each in element.all("meta_attributes"):
-        if each.first("rule") is None:
-            for pair in each.all("nvpair"):
-                found.setdefault(pair.get("name") or "", pair.get("value") or "")
-    return found
+    pairs: dict[str, str] = {}
+    for nvset in element.all("meta_attributes"):
+        if nvset.first("rule") is None:
+            for pair in nvset.all("nvpair"):
+                pairs.setdefault(pair.get("name") or "", pair.get("value") or "")
+    return pairs
 
 
 def _get_defaults(cib: Cib) -> dict[str, str]:
@@ -69,12 +69,12 @@ class _MetaValidator:
         self.nodes = nodes
 
     def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
-        """The findings about the resources in an element; `instance` is the suffix of an instance, such as ``:0``."""
-        for each in parent.children:
-            if each.tag in _READ:
-                yield from self._check_resource(each, inherited, instance)
-            elif each.tag == "bundle":
-                yield from self.check_children(each, {}, "")
+        """Check the resources in an element; `instance` is an instance suffix such as ``:0``."""
+        for child in parent.children:
+            if child.tag in _READ:
+                yield from self._check_resource(child, inherited, instance)
+            elif child.tag == "bundle":
+                yield from self.check_children(child, {}, "")
 
     def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
         template = self.templates.get(resource.get("template") or "", {})

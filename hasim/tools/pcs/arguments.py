@@ -18,7 +18,7 @@ __all__ = [
 
 
 def split_option(word: str, *, allow_empty: bool = True) -> tuple[str, str]:
-    """Split a word `name=value`; raises UsageFault if it has another form."""
+    """Split a word `name=value`; raises PcsUsageError if it has another form."""
     if "=" not in word:
         raise PcsUsageError(f"missing value of '{word}' option")
     name, value = word.split("=", 1)
@@ -30,58 +30,58 @@ def split_option(word: str, *, allow_empty: bool = True) -> tuple[str, str]:
 
 
 def parse_assignments(words: Sequence[str]) -> dict[str, str]:
-    """Words `name=value` as a mapping; UsageFault if a name is given twice with different values."""
-    found: dict[str, str] = {}
+    """Parse `name=value` words into a mapping. Raises PcsUsageError if a name has conflicting values."""
+    assignments: dict[str, str] = {}
     for word in words:
         name, value = split_option(word)
-        if found.setdefault(name, value) != value:
-            raise PcsUsageError(f"duplicate option '{name}' with different values '{found[name]}' and '{value}'")
-    return found
+        if assignments.setdefault(name, value) != value:
+            raise PcsUsageError(f"duplicate option '{name}' with different values '{assignments[name]}' and '{value}'")
+    return assignments
 
 
 def parse_option_pairs(words: Sequence[str]) -> list[tuple[str, str]]:
-    """Words `name=value` as pairs; other words are ignored."""
+    """Parse `name=value` words into pairs, ignoring other words."""
     return [(name, value) for word in words if "=" in word for name, value in [word.split("=", 1)]]
 
 
 def parse_allowed_assignments(words: Sequence[str], allowed: Collection[str]) -> dict[str, str]:
-    """Like `parse_assignments`, but UsageFault if a name is not among the allowed ones."""
-    found = parse_assignments(words)
-    unknown = sorted(set(found) - set(allowed))
+    """Like `parse_assignments`, but PcsUsageError if a name is not among the allowed ones."""
+    assignments = parse_assignments(words)
+    unknown = sorted(set(assignments) - set(allowed))
     if unknown:
         plural = "s" if len(unknown) > 1 else ""
         listed = "', '".join(unknown)
         raise PcsUsageError(f"Unknown option{plural} '{listed}'")
-    return found
+    return assignments
 
 
 def group_by_keyword(
     words: Sequence[str], keywords: Collection[str], *, repeat: bool = True
 ) -> dict[str, list[list[str]]]:
-    """Keyword -> one list of words for each time that it occurs. Words before the first keyword are listed under ""."""
-    found: dict[str, list[list[str]]] = {}
+    """Map each keyword to one word list per occurrence. Words before the first keyword are listed under ""."""
+    groups: dict[str, list[list[str]]] = {}
     current: list[str] | None = None
     for word in words:
         if word in keywords:
-            if word in found and not repeat:
+            if word in groups and not repeat:
                 raise PcsUsageError(f"'{word}' cannot be used more than once")
             current = []
-            found.setdefault(word, []).append(current)
+            groups.setdefault(word, []).append(current)
             continue
         if current is None:
             current = []
-            found[""] = [current]
+            groups[""] = [current]
         current.append(word)
-    return found
+    return groups
 
 
-def parse_operations(found: Sequence[Sequence[str]]) -> list[dict[str, str]]:
-    """The operations after the keyword `op`, each as a mapping of its options with its name under `name`.
+def parse_operations(word_lists: Sequence[Sequence[str]]) -> list[dict[str, str]]:
+    """Return the operations after the keyword `op`, each as a mapping of its options with its name under `name`.
 
     Several operations may follow a single `op`.
     """
     described: list[list[str]] = []
-    for words in found:
+    for words in word_lists:
         if not words:
             raise PcsUsageError("When using 'op' you must specify an operation name and at least one option")
         if "=" in words[0]:
@@ -91,9 +91,9 @@ def parse_operations(found: Sequence[Sequence[str]]) -> list[dict[str, str]]:
                 described[-1].append(word)
             else:
                 described.append([f"name={word}"])
-    if any(len(each) < 2 for each in described):
+    if any(len(operation) < 2 for operation in described):
         raise PcsUsageError("When using 'op' you must specify an operation name and at least one option")
-    return [parse_assignments(each) for each in described]
+    return [parse_assignments(operation) for operation in described]
 
 
 def parse_resource_reference(word: str) -> tuple[str, str]:

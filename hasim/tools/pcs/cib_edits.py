@@ -24,25 +24,25 @@ Pairs = Sequence[tuple[str, str]]
 
 
 def find_element(cib: Cib, tag: str, id: str) -> Element | None:
-    """The element of the configuration with that tag and id."""
-    return next((each for each in cib.configuration.walk() if each.tag == tag and each.id == id), None)
+    """Return the element of the configuration with that tag and id."""
+    return next((element for element in cib.configuration.walk() if element.tag == tag and element.id == id), None)
 
 
 def replace_child(element: Element, old: Element, new: Element | None) -> Element:
-    """The element with its child `old` replaced by `new`, or removed if `new` is None."""
+    """Return the element with its child `old` replaced by `new`, or removed if `new` is None."""
     middle = () if new is None else (new,)
     at = next(index for index, child in enumerate(element.children) if child is old)
     return element.with_children((*element.children[:at], *middle, *element.children[at + 1 :]))
 
 
 def get_value(element: Element, tag: str, name: str) -> str:
-    """The value that the element's sets with this tag have for a name; empty if there is none."""
-    pairs = (pair for each in element.all(tag) for pair in each.all("nvpair") if pair.get("name") == name)
+    """Return the value that the element's sets with this tag have for a name; empty if there is none."""
+    pairs = (pair for nvset in element.all(tag) for pair in nvset.all("nvpair") if pair.get("name") == name)
     return next((text for pair in pairs if (text := pair.get("value"))), "")
 
 
 def set_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: str = "") -> Cib:
-    """The CIB with these values written to the holder's first set with this tag; an empty value deletes the name.
+    """Write values to the holder's first set with this tag; an empty value deletes the name.
 
     If the holder has no such set, one is added after its other children, unless there is nothing to write.
     """
@@ -57,10 +57,10 @@ def set_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: str
 
 def _set(attributes: Element, pairs: Pairs) -> Element:
     for name, value in pairs:
-        found = next((each for each in attributes.all("nvpair") if each.get("name") == name), None)
-        if found is not None:
-            new = found.with_attributes({"value": value}) if value else None
-            attributes = replace_child(attributes, found, new)
+        existing = next((pair for pair in attributes.all("nvpair") if pair.get("name") == name), None)
+        if existing is not None:
+            new = existing.with_attributes({"value": value}) if value else None
+            attributes = replace_child(attributes, existing, new)
         elif value:
             pair = {"id": f"{attributes.id}-{name}", "name": name, "value": value}
             attributes = attributes.with_child(Element("nvpair", pair))
@@ -84,12 +84,12 @@ def set_values_in_first_set(
 
 
 def update_nvset(attributes: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
-    """The set with these pairs written to it; an empty value deletes the name. Ids of new pairs are added to `used`."""
+    """Write pairs to a set; an empty value deletes the name. The ids of new pairs are added to `used`."""
     for name, value in pairs:
-        found = next((each for each in attributes.all("nvpair") if each.get("name") == name), None)
-        if found is not None:
-            new = found.with_attributes({"value": value}) if value else None
-            attributes = replace_child(attributes, found, new)
+        existing = next((pair for pair in attributes.all("nvpair") if pair.get("name") == name), None)
+        if existing is not None:
+            new = existing.with_attributes({"value": value}) if value else None
+            attributes = replace_child(attributes, existing, new)
         elif value:
             id = make_child_id(attributes, name, used)
             used.add(id)
@@ -98,7 +98,7 @@ def update_nvset(attributes: Element, pairs: Iterable[tuple[str, str]], used: se
 
 
 def make_nvset(tag: str, holder: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
-    """A new set of values for a holder, with the pairs sorted by name. Its ids are added to `used`."""
+    """Return a new attribute set for a holder, with the pairs sorted by name. Its ids are added to `used`."""
     attributes = Element(tag, {"id": make_child_id(holder, tag, used)})
     used.add(attributes.id)
     return update_nvset(attributes, sorted(pairs), used)

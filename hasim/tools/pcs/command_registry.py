@@ -62,7 +62,7 @@ NOUNS: dict[str, tuple[str, ...]] = {
         "settings.defaults",
     ),
     "cluster": (
-        "cluster.state",
+        "cluster.lifecycle",
         "cluster.cib",
         "cluster.setup",
         "cluster.config",
@@ -73,9 +73,9 @@ NOUNS: dict[str, tuple[str, ...]] = {
     "stonith": ("settings.stonith", "settings.sbd", "resource.show", "settings.stonith_level", "settings.defaults"),
     "property": ("settings.property",),
     "constraint": (
-        "constraint.every",
+        "constraint.general_commands",
         "constraint.location",
-        "constraint.relation",
+        "constraint.colocation_and_order",
         "constraint.sets",
         "constraint.ticket",
     ),
@@ -104,9 +104,9 @@ def command(
     def register(function: Function) -> Function:
         *head, last = path.split()
         for name in last.split("|"):
-            whole = (*head, name)
+            full_path = (*head, name)
             summary = (function.__doc__ or "").split("\n\n")[0].strip()
-            _commands[whole] = PcsCommand(whole, arguments, summary, tuple(options.split()), function)
+            _commands[full_path] = PcsCommand(full_path, arguments, summary, tuple(options.split()), function)
         if default_of is not None:
             _defaults[tuple(default_of.split())] = last.split("|")[0]
         return function
@@ -133,12 +133,12 @@ def register_unsupported(path: str, help: str, options: str = "") -> None:
     """
     *head, last = path.split()
     for name in last.split("|"):
-        whole = (*head, name)
+        full_path = (*head, name)
 
-        def run_it(run: Invocation, words: list[str], whole: tuple[str, ...] = whole) -> None:
-            raise Unsupported(f"pcs {' '.join(whole)}")
+        def run_it(run: Invocation, words: list[str], full_path: tuple[str, ...] = full_path) -> None:
+            raise Unsupported(f"pcs {' '.join(full_path)}")
 
-        _commands[whole] = PcsCommand(whole, "...", help, tuple(options.split()), run_it, modelled=False)
+        _commands[full_path] = PcsCommand(full_path, "...", help, tuple(options.split()), run_it, modelled=False)
 
 
 def _load(noun: str) -> None:
@@ -148,13 +148,13 @@ def _load(noun: str) -> None:
 
 
 def list_commands(noun: str) -> list[PcsCommand]:
-    """All commands of a noun, in the order in which they were defined."""
+    """Return all commands of a noun, in the order in which they were defined."""
     _load(noun)
-    return [each for each in _commands.values() if each.path[0] == noun]
+    return [command for command in _commands.values() if command.path[0] == noun]
 
 
 def find_command(words: Sequence[str]) -> tuple[PcsCommand | None, list[str]]:
-    """The command that the words begin with, and the words after it.
+    """Return the command that the words begin with, and the words after it.
 
     If there is no such command: None, and the words from the beginning that do lead to some command.
     """
@@ -175,16 +175,16 @@ def find_command(words: Sequence[str]) -> tuple[PcsCommand | None, list[str]]:
 
 
 def list_next_words(words: Sequence[str]) -> dict[str, str]:
-    """The words that can follow these on the way to a command (word -> help); empty if there are none."""
+    """Return the words that can follow these on the way to a command (word -> help); empty if there are none."""
     if not words:
         return dict.fromkeys(NOUNS, "")
-    found: dict[str, str] = {}
-    for each in list_commands(words[0]):
+    next_words: dict[str, str] = {}
+    for command in list_commands(words[0]):
         at = len(words)
-        if each.path[:at] == tuple(words) and len(each.path) > at and each.path[at] != "*":
-            found.setdefault(each.path[at], each.help if len(each.path) == at + 1 else "")
-    return found
+        if command.path[:at] == tuple(words) and len(command.path) > at and command.path[at] != "*":
+            next_words.setdefault(command.path[at], command.help if len(command.path) == at + 1 else "")
+    return next_words
 
 
 def _is_known(path: tuple[str, ...]) -> bool:
-    return any(each[: len(path)] == path for each in _commands)
+    return any(known_path[: len(path)] == path for known_path in _commands)

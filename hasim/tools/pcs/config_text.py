@@ -1,4 +1,4 @@
-"""Resources and sets of values as the text that `pcs ... config` prints."""
+"""Resources and attribute sets as the text that `pcs ... config` prints."""
 
 from __future__ import annotations
 
@@ -29,15 +29,15 @@ _OPERATION = (
 
 
 def indent_lines(lines: Iterable[str], step: int = 2) -> list[str]:
-    """The lines indented by `step` spaces; empty ones stay empty."""
+    """Return the lines indented by `step` spaces; empty ones stay empty."""
     return [" " * step + line if line else line for line in lines]
 
 
 def get_pairs(attributes: Element, *, by_id: bool = False) -> list[tuple[str, str]]:
-    """The (name, value) pairs of a set, in document order or sorted by their ids."""
-    found = attributes.all("nvpair")
-    found = sorted(found, key=lambda pair: pair.id) if by_id else found
-    return [(pair.get("name") or "", pair.get("value") or "") for pair in found]
+    """Return the (name, value) pairs of a set, in document order or sorted by their ids."""
+    pairs = attributes.all("nvpair")
+    pairs = sorted(pairs, key=lambda pair: pair.id) if by_id else pairs
+    return [(pair.get("name") or "", pair.get("value") or "") for pair in pairs]
 
 
 def _get_no_state(_rule: Element) -> str:
@@ -45,10 +45,10 @@ def _get_no_state(_rule: Element) -> str:
 
 
 def format_nvset(label: str, attributes: Element, *, with_ids: bool = False, state: State = _get_no_state) -> list[str]:
-    """A set of values under its heading; `state` returns a remark on a rule, such as "expired", or ""."""
+    """Return an attribute set under its heading; `state` returns a note on a rule, such as "expired", or ""."""
     rule = attributes.first("rule")
-    said = state(rule) if rule is not None else ""
-    head = f"{label} ({said}):" if said else f"{label}:"
+    note = state(rule) if rule is not None else ""
+    head = f"{label} ({note}):" if note else f"{label}:"
     head = f"{head} {attributes.id}" if attributes.id else head
     options = {name: value for name, value in attributes.attributes.items() if name != "id"}
     heading = " ".join([head, *format_pairs(sorted(options.items()))])
@@ -58,22 +58,22 @@ def format_nvset(label: str, attributes: Element, *, with_ids: bool = False, sta
 
 
 def _format_first_set(element: Element, tag: str, label: str) -> list[str]:
-    """The lines for the element's first set with this tag; none if it has no values."""
-    found = element.first(tag)
-    return format_nvset(label, found) if found is not None and found.all("nvpair") else []
+    """Return the lines for the element's first set with this tag; none if it has no values."""
+    nvset = element.first(tag)
+    return format_nvset(label, nvset) if nvset is not None and nvset.all("nvpair") else []
 
 
 def _convert_master(master: Element) -> Element:
-    """An element `master`, the older form of a promotable clone, as a clone with `promotable=true`."""
+    """Return an element `master`, the older form of a promotable clone, as a clone with `promotable=true`."""
     pair = Element("nvpair", {"name": "promotable", "value": "true"})
     present = master.first("meta_attributes")
     if present is None:
         return master.with_child(Element("meta_attributes", {}, (pair,)))
-    return master.with_children(each.with_child(pair) if each is present else each for each in master.children)
+    return master.with_children(nvset.with_child(pair) if nvset is present else nvset for nvset in master.children)
 
 
 def format_resource(element: Element) -> list[str]:
-    """The lines for a resource and everything in it."""
+    """Return the lines for a resource and everything in it."""
     element = _convert_master(element) if element.tag == "master" else element
     description = element.get("description")
     output = [f"Description: {description}"] if description else []
@@ -84,16 +84,19 @@ def format_resource(element: Element) -> list[str]:
 
 def _format_primitive(element: Element, output: list[str]) -> list[str]:
     output += _format_first_set(element, "utilization", "Utilization")
-    operations = [each for holder in element.all("operations") for each in holder.all("op")]
+    operations = [operation for holder in element.all("operations") for operation in holder.all("op")]
     if operations:
-        output += ["Operations:", *indent_lines(line for each in operations for line in _format_operation(each))]
+        output += [
+            "Operations:",
+            *indent_lines(line for operation in operations for line in _format_operation(operation)),
+        ]
     provider = f" provider={element.get('provider')}" if element.get("provider") else ""
     agent = f"class={element.get('class')}{provider} type={element.get('type')}"
     return [f"Resource: {element.id} ({agent})", *indent_lines(output)]
 
 
 def get_operation_pairs(element: Element, *, with_id: bool = False) -> list[tuple[str, str]]:
-    """The options of an operation as (name, value) pairs, in the order in which pcs prints them."""
+    """Return the options of an operation as (name, value) pairs, in the order in which pcs prints them."""
     pairs: list[tuple[str, str]] = []
     for name in _OPERATION:
         value = element.get(name)
@@ -104,7 +107,7 @@ def get_operation_pairs(element: Element, *, with_id: bool = False) -> list[tupl
         if name in ("enabled", "record-pending"):
             value = "1" if is_true(value) else "0"
         pairs.append((name, modernize_role(value) if name == "role" else value))
-    levels = [pair for each in element.all("instance_attributes") for pair in each.all("nvpair")]
+    levels = [pair for nvset in element.all("instance_attributes") for pair in nvset.all("nvpair")]
     return pairs + [(CHECK_LEVEL, pair.get("value") or "") for pair in levels if pair.get("name") == CHECK_LEVEL][:1]
 
 
@@ -114,7 +117,7 @@ def _format_operation(element: Element) -> list[str]:
 
 def _format_container(label: str) -> Callable[[Element, list[str]], list[str]]:
     def lines(element: Element, output: list[str]) -> list[str]:
-        inner = [line for each in list_members(element) for line in format_resource(each)]
+        inner = [line for member in list_members(element) for line in format_resource(member)]
         return [f"{label}: {element.id}", *indent_lines([*output, *inner])]
 
     return lines
@@ -124,7 +127,7 @@ def _format_bundle(element: Element, output: list[str]) -> list[str]:
     description = element.get("description")
     lines = [f"Description: {description}"] if description else []
     lines += [*format_bundle(element, format_pairs), *_format_first_set(element, "meta_attributes", "Meta Attributes")]
-    inner = [line for each in list_members(element) for line in format_resource(each)]
+    inner = [line for member in list_members(element) for line in format_resource(member)]
     return [f"Bundle: {element.id}", *indent_lines([*lines, *inner])]
 
 

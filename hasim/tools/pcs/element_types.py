@@ -1,4 +1,4 @@
-"""The names that pcs uses for kinds of CIB elements, and its message for an element that does not exist."""
+"""The pcs names of CIB element types, and its message for a missing element."""
 
 from __future__ import annotations
 
@@ -10,14 +10,16 @@ __all__ = ["describe_tag", "find_defining_element"]
 
 
 def describe_tag(tag: str) -> str:
-    """The tag with its indefinite article."""
+    """Return the tag with its indefinite article."""
     return f"{'an' if tag[0] in 'aeiou' else 'a'} {tag}"
 
 
 def find_defining_element(cib: Cib, id: str) -> Element | None:
-    """The element with this id, ignoring references to other elements; None if there is none."""
+    """Return the element with this id, ignoring references to other elements; None if there is none."""
     names = ("acl_target", "obj_ref", "resource_ref", "role")
-    return next((each for each in cib.configuration.walk() if each.id == id and each.tag not in names), None)
+    return next(
+        (candidate for candidate in cib.configuration.walk() if candidate.id == id and candidate.tag not in names), None
+    )
 
 
 _NAMES = {
@@ -31,20 +33,20 @@ _NAMES = {
 
 
 def format_type_names(tags: Collection[str]) -> str:
-    """The names that pcs uses for elements with these tags, joined by slashes."""
+    """Return the names that pcs uses for elements with these tags, joined by slashes."""
     return "/".join(sorted({_NAMES.get(tag, tag) for tag in tags}))
 
 
 def has_other_type(cib: Cib, id: str, tags: Collection[str]) -> bool:
-    """Whether the id belongs to an element with another tag."""
-    found = find_defining_element(cib, id)
-    return found is not None and found.tag not in tags
+    """Return whether the id belongs to an element with another tag."""
+    element = find_defining_element(cib, id)
+    return element is not None and element.tag not in tags
 
 
 def format_not_found(cib: Cib, id: str, tags: Collection[str]) -> str:
-    """The message for an id that no element has, or only one with another tag."""
-    what = format_type_names(tags)
+    """Return the message for an id that no element has, or only one with another tag."""
+    type_names = format_type_names(tags)
     if not has_other_type(cib, id, tags):
-        return f"{what} '{id}' does not exist"
-    article = "an" if what.startswith(("ACL", "options set")) else "a"
-    return f"'{id}' is not {article} {what}"
+        return f"{type_names} '{id}' does not exist"
+    article = "an" if type_names.startswith(("ACL", "options set")) else "a"
+    return f"'{id}' is not {article} {type_names}"

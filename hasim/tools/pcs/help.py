@@ -29,7 +29,7 @@ _ABOUT = {
 
 
 def format_main_usage() -> str:
-    """The usage of pcs itself."""
+    """Return the usage of pcs itself."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
     lines += ["Commands:", *(f"    {noun:<12}{_ABOUT[noun]}" for noun in NOUNS), "", "Options:"]
     for option in OPTIONS:
@@ -39,19 +39,19 @@ def format_main_usage() -> str:
 
 
 def format_usage(path: Sequence[str]) -> str:
-    """The usage of all commands that begin with these words; if there are none, of all commands of the noun."""
-    chosen = [each for each in list_commands(path[0]) if each.path[: len(path)] == tuple(path)] or list_commands(
-        path[0]
-    )
+    """Return the usage of all commands that begin with these words; if there are none, of all commands of the noun."""
+    chosen = [
+        command for command in list_commands(path[0]) if command.path[: len(path)] == tuple(path)
+    ] or list_commands(path[0])
     title = " ".join(path) if len(path) > 1 and chosen and len(chosen) < len(list_commands(path[0])) else path[0]
     lines = ["", f"Usage: pcs {title}..."]
-    for each in chosen:
-        lines += [*_describe_command(each), ""]
+    for command in chosen:
+        lines += [*_describe_command(command), ""]
     return "\n".join(lines)
 
 
-def _describe_command(each: PcsCommand) -> list[str]:
-    head = " ".join([*(word for word in each.path[1:] if word != "*"), each.arguments])
-    options = " ".join(f"[{name}]" for name in each.options if name not in ("-f", "--wait") and name not in head)
+def _describe_command(command: PcsCommand) -> list[str]:
+    head = " ".join([*(word for word in command.path[1:] if word != "*"), command.arguments])
+    options = " ".join(f"[{name}]" for name in command.options if name not in ("-f", "--wait") and name not in head)
     text = wrap(f"{head} {options}".strip(), 76, initial_indent="    ", subsequent_indent="            ")
-    return text + wrap(each.help, 72, initial_indent="        ", subsequent_indent="        ")
+    return text + wrap(command.help, 72, initial_indent="        ", subsequent_indent="        ")

@@ -37,7 +37,7 @@ _elsewhere: ContextVar[bool] = ContextVar("elsewhere", default=False)
 
 @contextmanager
 def tolerate_unknown_agents() -> Iterator[None]:
-    """For commands that a real cluster has accepted: agents and options that only it knew are no errors here."""
+    """Accept unknown agents and options, for replaying commands that a real cluster has accepted."""
     token = _elsewhere.set(True)
     try:
         yield
@@ -46,7 +46,7 @@ def tolerate_unknown_agents() -> Iterator[None]:
 
 
 def format_quoted_list(words: Collection[str], separator: str = ", ") -> str:
-    """The words sorted, each in single quotes."""
+    """Return the words sorted, each in single quotes."""
     return separator.join(f"'{word}'" for word in sorted(words))
 
 
@@ -63,7 +63,7 @@ class Invocation:
 
     @property
     def dialect(self) -> Dialect:
-        """The generation of the cluster's tools."""
+        """The dialect of the cluster's tools."""
         return self.context.dialect
 
     @property
@@ -78,14 +78,14 @@ class Invocation:
 
     @property
     def cib(self) -> Cib:
-        """The present CIB; raises Failure if the cluster does not answer."""
+        """The current CIB; raises PcsError if the cluster does not answer."""
         try:
             return self.context.cluster.query()
         except NotConnectedError as error:
             raise PcsError(_format_cib_error(error)) from error
 
     def store(self, cib: Cib) -> None:
-        """Store a changed CIB; raises Failure if it violates the schema or the cluster does not answer."""
+        """Store a changed CIB; raises PcsError if it violates the schema or the cluster does not answer."""
         if find_schema_violations(cib) or has_unknown_attributes(cib):
             raise PcsError(f"Unable to update cib\n{_number_lines(bump_version(self.cib, cib))}\n{_REFUSED}\n\n")
         try:
@@ -110,7 +110,7 @@ class Invocation:
         self.err(f"Deprecation Warning: {text}")
 
     def error(self, text: str) -> None:
-        """Report an error and go on; `check` or `end_if_failed` ends the run later."""
+        """Report an error and continue; `raise_if_failed` or `exit_if_failed` aborts later."""
         self.err(f"Error: {text}")
         self.failed = True
 
@@ -127,7 +127,7 @@ class Invocation:
 
     @property
     def is_tolerant(self) -> bool:
-        """Whether the commands are repeated from a real cluster; see `tolerate_unknown_agents`."""
+        """Whether `tolerate_unknown_agents` is in effect."""
         return _elsewhere.get()
 
     def report_unknown(self, text: str) -> None:
@@ -136,7 +136,7 @@ class Invocation:
             self.error_unless_forced(text)
 
     def exit_if_failed(self) -> None:
-        """End the run if an error was reported, without a further message."""
+        """Abort if an error was reported, without a further message."""
         if self.failed:
             raise PcsExit
 
@@ -146,7 +146,7 @@ class Invocation:
         self.exit_if_failed()
 
     def raise_if_failed(self) -> None:
-        """End the run if an error was reported, with pcs's closing message."""
+        """Abort if an error was reported, with pcs's closing message."""
         if self.failed:
             self.err(f"Error: {CANNOT_CONTINUE}")
             raise PcsExit
@@ -161,15 +161,17 @@ class Invocation:
 
 
 def _number_lines(cib: Cib) -> str:
-    """The CIB with numbered lines, as cibadmin prints it when it is rejected."""
+    """Return the CIB with numbered lines, as cibadmin prints it when it is rejected."""
     return "".join(f"{number:4} {line}\n" for number, line in enumerate(cib.text().split("\n"), 1)).rstrip("\n")
 
 
 def has_unknown_attributes(cib: Cib) -> bool:
-    """Whether any constraint has an attribute that the schema does not allow."""
-    return any(set(each.attributes) - _ATTRIBUTES[each.tag] for each in cib.constraints.all(*_ATTRIBUTES))
+    """Return whether any constraint has an attribute that the schema does not allow."""
+    return any(
+        set(constraint.attributes) - _ATTRIBUTES[constraint.tag] for constraint in cib.constraints.all(*_ATTRIBUTES)
+    )
 
 
 def _format_cib_error(error: NotConnectedError) -> str:
-    """The message for a CIB that cannot be read."""
+    """Return the message for a CIB that cannot be read."""
     return f"unable to get cib\n{error.reason}" if error.service not in ("pacemakerd", "cib") else "unable to get cib"

@@ -78,36 +78,38 @@ _WITH_VALUE = {spelling for spelling, name in _NAMES.items() if name in {o.name 
 def split_options(arguments: Sequence[str]) -> tuple[dict[str, str], list[str]]:
     """Split the arguments into options (name -> value) and all other words.
 
-    Raises getopt.GetoptError for an unknown option, and Failure for one that is given twice. A negative number counts
+    Raises getopt.GetoptError for an unknown option, and PcsError for one that is given twice. A negative number counts
     as a word, although the real pcs warns that future versions will require `--` before it.
     """
-    given = [each if not each.startswith("--wait=") else "--wait" for each in arguments]
-    seconds = [each.removeprefix("--wait=") for each in arguments if each.startswith("--wait=")]
+    given = [argument if not argument.startswith("--wait=") else "--wait" for argument in arguments]
+    seconds = [argument.removeprefix("--wait=") for argument in arguments if argument.startswith("--wait=")]
     numbers = [] if "--" in given else _find_number_positions(given)
-    pairs, words = getopt.gnu_getopt([f"\0{each}" if at in numbers else each for at, each in enumerate(given)], *_SPEC)
+    pairs, words = getopt.gnu_getopt(
+        [f"\0{argument}" if at in numbers else argument for at, argument in enumerate(given)], *_SPEC
+    )
     options: dict[str, str] = {}
     for spelling, value in pairs:
         name = _NAMES[spelling]
         if name in options:
             raise PcsError(f"{spelling} can only be used once")
         options[name] = seconds[-1] if name == "--wait" and seconds else value
-    return options, [each.removeprefix("\0") for each in words]
+    return options, [argument.removeprefix("\0") for argument in words]
 
 
 _SPEC = (_SHORT, _LONG)
 
 
 def find_negative_numbers(arguments: Sequence[str]) -> list[str]:
-    """The words that are negative numbers and look like options; none if the line contains `--`."""
+    """Return the words that are negative numbers and look like options; none if the line contains `--`."""
     return [] if "--" in arguments else [arguments[at] for at in _find_number_positions(arguments)]
 
 
 def _find_number_positions(arguments: Sequence[str]) -> list[int]:
-    """The positions of negative numbers that are not the value of an option."""
+    """Return the positions of negative numbers that are not the value of an option."""
     return [
         at
-        for at, each in enumerate(arguments)
-        if _is_negative_number(each) and not (at and arguments[at - 1] in _WITH_VALUE)
+        for at, argument in enumerate(arguments)
+        if _is_negative_number(argument) and not (at and arguments[at - 1] in _WITH_VALUE)
     ]
 
 

@@ -96,14 +96,14 @@ def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]
 
 
 def _check_options(command: PcsCommand, options: dict[str, str]) -> None:
-    """Raise Failure if an option was given that the command does not accept."""
+    """Raise PcsError if an option was given that the command does not accept."""
     always = ("--debug", "--request-timeout", "--corosync_conf")
-    strange = sorted(name for name in options if name not in (*command.options, *always))
-    if strange:
-        listed = "', '".join(strange)
+    unknown = sorted(name for name in options if name not in (*command.options, *always))
+    if unknown:
+        listed = "', '".join(unknown)
         raise PcsError(
-            f"Specified option{'s' * (len(strange) > 1)} '{listed}' "
-            f"{'are' if len(strange) > 1 else 'is'} not supported in this command"
+            f"Specified option{'s' * (len(unknown) > 1)} '{listed}' "
+            f"{'are' if len(unknown) > 1 else 'is'} not supported in this command"
         )
 
 

@@ -8,7 +8,7 @@ __all__ = ["format_pairs", "quote_if_needed"]
 
 
 def quote_if_needed(text: str, characters: str) -> str:
-    """The text in quotes if it contains any of the characters; in single quotes if it contains double ones."""
+    """Return the text in quotes if it contains any of the characters; in single quotes if it contains double ones."""
     if not set(characters) & set(text):
         return text
     if '"' not in text:

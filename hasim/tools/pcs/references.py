@@ -14,62 +14,66 @@ _ORDER = ("rsc_colocation", "rsc_location", "rsc_order", "rsc_ticket")
 
 
 def find_referring_constraints(cib: Cib, id: str) -> tuple[list[str], list[str]]:
-    """The ids of the constraints that refer to a resource: those that name it directly, and those with resource sets.
+    """Return the ids of the constraints that name a resource directly, and of those that name it in a set.
 
     For a cloned primitive, the constraints that refer to its clone are included.
     """
-    found: list[str] = []
+    constraint_ids: list[str] = []
     sets: list[str] = []
     primitive = find_resource(cib, id, "primitive")
-    around = find_parent(cib, primitive) if primitive is not None else None
-    if around is not None and around.tag in ("clone", "master"):
-        found, sets = find_referring_constraints(cib, around.id)
+    container = find_parent(cib, primitive) if primitive is not None else None
+    if container is not None and container.tag in ("clone", "master"):
+        constraint_ids, sets = find_referring_constraints(cib, container.id)
     for tag in _ORDER:
-        found += [each.id for each in cib.constraints.all(tag) if any(each.get(end) == id for end in _ENDS)]
-    for each in cib.constraints.children:
-        if any(ref.tag == "resource_ref" and ref.id == id for ref in each.walk()):
-            sets.append(each.id)
-    return found, list(dict.fromkeys(sets))
+        constraint_ids += [
+            constraint.id for constraint in cib.constraints.all(tag) if any(constraint.get(end) == id for end in _ENDS)
+        ]
+    for constraint in cib.constraints.children:
+        if any(ref.tag == "resource_ref" and ref.id == id for ref in constraint.walk()):
+            sets.append(constraint.id)
+    return constraint_ids, list(dict.fromkeys(sets))
 
 
-def remove_references(run: Invocation, cib: Cib, id: str, *, tell: bool = False) -> Cib:
-    """The CIB without references to a resource, and without constraints, tags and levels that would be empty then.
+def remove_references(run: Invocation, cib: Cib, id: str, *, verbose: bool = False) -> Cib:
+    """Remove the references to a resource, and any constraints, tags and fencing levels that become empty.
 
-    With `tell`, the removed constraints are printed.
+    With `verbose`, the removed constraints are printed.
     """
-    cib = _remove_from_tags(run, cib, id, tell)
+    cib = _remove_from_tags(run, cib, id, verbose)
     plain, sets = find_referring_constraints(cib, id)
-    for each in plain:
-        if tell:
-            run.err(f"Removing Constraint - {each}")
-        element = next((child for child in cib.constraints.children if child.id == each), None)
+    for constraint_id in plain:
+        if verbose:
+            run.err(f"Removing Constraint - {constraint_id}")
+        element = next((child for child in cib.constraints.children if child.id == constraint_id), None)
         cib = cib.edit(element, None) if element is not None else cib
-    for each in sets:
-        cib = _remove_member(run, cib, each, id, tell)
+    for constraint_id in sets:
+        cib = _remove_member(run, cib, constraint_id, id, verbose)
     return _remove_from_levels(cib, id)
 
 
-def _remove_from_tags(run: Invocation, cib: Cib, id: str, tell: bool) -> Cib:
+def _remove_from_tags(run: Invocation, cib: Cib, id: str, verbose: bool) -> Cib:
     for tag in cib.section("tags").all("tag"):
-        mine = next((each for each in tag.children if each.id == id), None)
-        if mine is None:
+        match = next((reference for reference in tag.children if reference.id == id), None)
+        if match is None:
             continue
         if len(tag.children) == 1:
-            cib = remove_references(run, cib, tag.id, tell=tell)
-            cib = cib.edit(next(each for each in cib.section("tags").children if each.id == tag.id), None)
+            cib = remove_references(run, cib, tag.id, verbose=verbose)
+            cib = cib.edit(
+                next(candidate for candidate in cib.section("tags").children if candidate.id == tag.id), None
+            )
         else:
-            cib = cib.edit(mine, None)
+            cib = cib.edit(match, None)
     return cib
 
 
-def _remove_member(run: Invocation, cib: Cib, constraint_id: str, id: str, tell: bool) -> Cib:
-    constraint = next(each for each in cib.constraints.children if each.id == constraint_id)
+def _remove_member(run: Invocation, cib: Cib, constraint_id: str, id: str, verbose: bool) -> Cib:
+    constraint = next(candidate for candidate in cib.constraints.children if candidate.id == constraint_id)
     changed: Element | None = constraint
     for part in constraint.all("resource_set"):
-        kept = [each for each in part.children if each.id != id]
+        kept = [reference for reference in part.children if reference.id != id]
         if len(kept) == len(part.children) or changed is None:
             continue
-        if tell:
+        if verbose:
             run.err(f"Removing {id} from set {part.id}")
         if kept:
             changed = replace_child(changed, part, part.with_children(kept))
@@ -89,7 +93,7 @@ def _remove_from_levels(cib: Cib, id: str) -> Cib:
     children: list[Element] = []
     for level in topology.children:
         devices = (level.get("devices") or "").split(",")
-        kept = [each for each in devices if each != id]
+        kept = [device for device in devices if device != id]
         if len(kept) == len(devices):
             children.append(level)
         elif kept:

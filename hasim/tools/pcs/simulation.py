@@ -47,12 +47,12 @@ def simulate_transition(run: Invocation, cib: Cib) -> SimulationResult:
 
 
 def _parse_operations(graph: Element) -> tuple[SimulatedOperation, ...]:
-    """The operations in a transition graph that change where or in which role a resource runs."""
-    found: list[tuple[int, SimulatedOperation]] = []
-    for each in graph.walk():
-        kind = (each.get("operation") or "").lower()
-        if each.tag == "rsc_op" and kind in _WATCHED:
-            number, node = int(each.get("id") or 0), each.get("on_node") or ""
-            inside = [(part.id, part.get("long-id") or part.id) for part in each.all("primitive")]
-            found += [(number, SimulatedOperation(id, name, kind, node)) for id, name in inside]
-    return tuple(operation for _, operation in sorted(found, key=lambda pair: pair[0]))
+    """Return the operations in a transition graph that change where or in which role a resource runs."""
+    operations: list[tuple[int, SimulatedOperation]] = []
+    for element in graph.walk():
+        kind = (element.get("operation") or "").lower()
+        if element.tag == "rsc_op" and kind in _WATCHED:
+            number, node = int(element.get("id") or 0), element.get("on_node") or ""
+            inside = [(part.id, part.get("long-id") or part.id) for part in element.all("primitive")]
+            operations += [(number, SimulatedOperation(id, name, kind, node)) for id, name in inside]
+    return tuple(operation for _, operation in sorted(operations, key=lambda pair: pair[0]))

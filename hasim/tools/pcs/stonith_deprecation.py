@@ -12,8 +12,8 @@ __all__ = ["warn_about_resource", "warn_about_stonith"]
 
 def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
     """Write a deprecation warning if one of the ids belongs to a fence device; `instead` is the right command."""
-    found = [find_resource(run.cib, id, "primitive") for id in ids]
-    if any(each is not None and each.get("class") == "stonith" for each in found):
+    resources = [find_resource(run.cib, id, "primitive") for id in ids]
+    if any(resource is not None and resource.get("class") == "stonith" for resource in resources):
         more = f" Please use '{instead}' instead." if instead else ""
         run.warn_deprecated(
             "Ability of this command to accept stonith resources is deprecated and will be removed in a future release."
@@ -22,9 +22,9 @@ def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -
 
 
 def warn_about_resource(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
-    """Write a deprecation warning if one of the ids belongs to a resource that is no fence device."""
-    found = [find_resource(run.cib, id, *RESOURCE_TAGS) for id in ids]
-    if any(each is not None and each.get("class") != "stonith" for each in found):
+    """Write a deprecation warning if one of the ids belongs to a resource that is not a fence device."""
+    resources = [find_resource(run.cib, id, *RESOURCE_TAGS) for id in ids]
+    if any(resource is not None and resource.get("class") != "stonith" for resource in resources):
         more = f" Please use '{instead}' instead." if instead else ""
         run.warn_deprecated(
             "Ability of this command to accept resources is deprecated and will be removed in a future release." + more

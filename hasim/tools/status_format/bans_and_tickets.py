@@ -28,7 +28,7 @@ class Ban:
 
 
 def list_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> Iterator[Ban]:
-    """The bans of all location constraints whose id begins with `prefix`, one for each resource and node.
+    """Yield the bans of all location constraints whose id begins with `prefix`, one for each resource and node.
 
     The last constraint comes first. The constraints must have been unpacked before.
     """
@@ -44,14 +44,14 @@ def list_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> I
 
 
 def _sort_entries(location: Location, cluster: WorkingSet) -> list[NodeScore]:
-    """The entries of a constraint with the last node first, except for a rule with ``boolean-op="or"``."""
+    """Return the entries of a constraint with the last node first, except for a rule with ``boolean-op="or"``."""
     rule = cluster.cib.by_id(next((entry.rule for entry in location.entries if entry.rule), ""))
     alternatives = rule is not None and rule.get("boolean-op") == "or"
     return list(location.entries) if alternatives else list(reversed(location.entries))
 
 
 def format_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> list[str]:
-    """One line per ban; see `list_bans`."""
+    """Return one line per ban; see `list_bans`."""
     role = "as master " if style.dialect.has_master_role_names else "in Promoted role "
     return [
         f"{ban.id}\tprevents {ban.resource} from running {role * ban.promoted}on {format_node_name(ban.node, style)}"
@@ -60,26 +60,26 @@ def format_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") ->
 
 
 def sort_tickets(cluster: WorkingSet) -> list[Ticket]:
-    """The tickets in the order in which the real tools list them, which is that of a hash table."""
+    """Return the tickets in the order in which the real tools list them, which is that of a hash table."""
     return sort_in_hash_order(cluster.tickets.values(), lambda ticket: ticket.id)
 
 
 def format_tickets(
     cluster: WorkingSet, calendar: Callable[[float], str], style: DisplayOptions, *, gap: str = " "
 ) -> list[str]:
-    """One line per ticket: granted or revoked, and when it was last granted."""
-    found = []
+    """Return one line per ticket: granted or revoked, and when it was last granted."""
+    lines = []
     for ticket in sort_tickets(cluster):
         text = f"{ticket.id}{'' if style.dialect.has_plain_lists else ':'}"
         text += f"{chr(9) if style.dialect.has_plain_lists else gap}{'granted' if ticket.granted else 'revoked'}"
         text += " [standby]" if ticket.standby else ""
         granted = get_grant_time(ticket.attributes)
         text += f' last-granted="{calendar(granted)}"' if granted >= 0 else ""
-        found.append(text)
-    return found
+        lines.append(text)
+    return lines
 
 
 def get_grant_time(attributes: dict[str, str]) -> int:
-    """When a ticket was last granted, in epoch seconds; -1 for never, 0 for an invalid value."""
+    """Return when a ticket was last granted, in epoch seconds; -1 for never, 0 for an invalid value."""
     text = attributes.get("last-granted")
     return -1 if text is None else min(parse_integer(text) or 0, INFINITY**2)

@@ -16,7 +16,7 @@ __all__ = ["build_brief_entries"]
 def build_brief_entries(
     resources: Iterable[Primitive], style: DisplayOptions, *, totals: bool = False
 ) -> list[ListEntry]:
-    """One line per agent and node with the number of active resources; `totals` adds the number of all with that agent.
+    """Build one line per agent and node with the number of active resources; `totals` adds the agent's total.
 
     In the list of a node, a resource that is also active elsewhere gives a line for each place, as in the real tool.
     """

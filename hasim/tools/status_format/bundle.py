@@ -13,7 +13,7 @@ __all__ = ["build_bundle_entry", "list_replica_parts", "list_visible_replicas"]
 
 
 def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
-    """The entry of a bundle with its replicas; None if no replica is shown.
+    """Return the entry of a bundle with its replicas; None if no replica is shown.
 
     Each replica is one line, or with details a line for each of its parts. Unless the bundle itself is `chosen`, only
     chosen parts are shown.
@@ -29,7 +29,7 @@ def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = 
 
 
 def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Iterator[ListEntry]:
-    """The parts of each replica; if there are several replicas, below a line with the number."""
+    """Yield the parts of each replica; if there are several replicas, below a line with the number."""
     for replica in list_visible_replicas(bundle, style):
         shown = (
             part
@@ -42,10 +42,14 @@ def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool)
 
 
 def list_visible_replicas(bundle: Bundle, style: DisplayOptions) -> list[Replica]:
-    """The replicas whose container is inactive or on a node that is shown."""
+    """Return the replicas whose container is inactive or on a node that is shown."""
     if style.nodes is None:
         return bundle.replicas
-    return [each for each in bundle.replicas if not each.container.is_active() or _is_on_visible_node(each, style)]
+    return [
+        replica
+        for replica in bundle.replicas
+        if not replica.container.is_active() or _is_on_visible_node(replica, style)
+    ]
 
 
 def _is_on_visible_node(replica: Replica, style: DisplayOptions) -> bool:
@@ -53,8 +57,8 @@ def _is_on_visible_node(replica: Replica, style: DisplayOptions) -> bool:
 
 
 def list_replica_parts(replica: Replica) -> Iterator[Primitive]:
-    """The resources of a replica in the order in which the tools list them."""
-    yield from (each for each in (replica.ip, replica.child, replica.container, replica.connection) if each is not None)
+    """Yield the resources of a replica in the order in which the tools list them."""
+    yield from (part for part in (replica.ip, replica.child, replica.container, replica.connection) if part is not None)
 
 
 def _format_heading(bundle: Bundle, style: DisplayOptions) -> str:
@@ -69,10 +73,10 @@ def _format_heading(bundle: Bundle, style: DisplayOptions) -> str:
 
 
 def _build_replica_entry(replica: Replica, style: DisplayOptions) -> ListEntry:
-    """The line for the resource in the container (or the container itself), with the container's node."""
+    """Return the line for the resource in the container (or the container itself), with the container's node."""
     shown = replica.child or replica.container
     name = (replica.connection or replica.container).name
     if replica.address:
         name += f" ({replica.address})"
-    text = format_primitive(shown, style, name, replica.container.current_node, whole=False)
+    text = format_primitive(shown, style, name, replica.container.current_node, full=False)
     return ListEntry(text, css=get_css_class(shown))

@@ -27,7 +27,7 @@ def count_resources(cluster: WorkingSet) -> ResourceCounts:
 
 
 def _iter_leaves(cluster: WorkingSet) -> Iterator[Resource]:
-    """The primitives, and other resources without members."""
+    """Yield the primitives, and other resources without members."""
     for top in cluster.resources:
         for part in top.walk():
             if isinstance(part, Primitive):
@@ -43,13 +43,13 @@ def _is_disabled(leaf: Resource) -> bool:
 
 
 def format_node_count(cluster: WorkingSet) -> str:
-    """The text for the number of nodes, such as `2 nodes configured`."""
+    """Return the text for the number of nodes, such as `2 nodes configured`."""
     number = len(cluster.nodes)
     return f"{number} node{'' if number == 1 else 's'} configured"
 
 
 def format_resource_count(counts: ResourceCounts, style: DisplayOptions) -> str:
-    """The text for the numbers of resources, such as `4 resource instances configured (1 DISABLED)`."""
+    """Return the text for the numbers of resources, such as `4 resource instances configured (1 DISABLED)`."""
     plain = style.dialect.has_plain_lists
     noun = "resource" if plain else "resource instance"
     text = f"{counts.instances} {noun}{'' if counts.instances == 1 else 's'} configured"

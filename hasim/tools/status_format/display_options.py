@@ -1,4 +1,4 @@
-"""The choice of what a listing shows."""
+"""Options that control what the status output shows."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["DisplayOptions"]
 
 @dataclass(frozen=True, slots=True)
 class DisplayOptions:
-    """What a listing shows, in which dialect; options of crm_mon and similar tools select it."""
+    """The dialect and content of the status output, as selected by the options of crm_mon and similar tools."""
 
     dialect: Dialect = Dialect.V2_1
     inactive: bool = False
@@ -34,9 +34,9 @@ class DisplayOptions:
     """Show only these resources; None for all."""
 
     def is_node_visible(self, name: str) -> bool:
-        """Whether a node is shown."""
+        """Return whether a node is shown."""
         return self.nodes is None or name in self.nodes
 
     def is_resource_visible(self, *names: str) -> bool:
-        """Whether a resource with any of these names is shown."""
+        """Return whether a resource with any of these names is shown."""
         return self.resources is None or not self.resources.isdisjoint(names)

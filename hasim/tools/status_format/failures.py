@@ -19,25 +19,25 @@ _DONE = 0
 
 
 def is_masked_probe(operation: HistoryEntry) -> bool:
-    """Whether a failure is only a probe on a node where the agent cannot be used; since 2.0 it is not listed."""
+    """Return whether a failure is only a probe on a node where the agent cannot be used; since 2.0 it is not listed."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     return is_probe and (operation.rc in (2, 5) or operation.status == 7)
 
 
 def get_recorded_value(failure: FailedOperation, name: str) -> str | None:
-    """The unparsed value of an attribute in a failure's history entry; None if it is missing."""
+    """Return the unparsed value of an attribute in a failure's history entry; None if it is missing."""
     return failure.element.get(name) if failure.element is not None else None
 
 
 def list_failures(cluster: WorkingSet, style: DisplayOptions) -> list[FailedOperation]:
-    """The failures to list, in the order in which they were found, one per operation key and node.
+    """Return the failures to list, in the order in which they were found, one per operation key and node.
 
     Entries of very old clusters have no key; of these only the first on each node is listed, as in the real tools.
     """
-    found: dict[tuple[str | None, str], FailedOperation] = {}
+    failures: dict[tuple[str | None, str], FailedOperation] = {}
     for failure in cluster.failures:
-        found.setdefault((get_recorded_value(failure, "operation_key"), failure.node.name), failure)
-    return [failure for failure in found.values() if _is_listed(failure, style)]
+        failures.setdefault((get_recorded_value(failure, "operation_key"), failure.node.name), failure)
+    return [failure for failure in failures.values() if _is_listed(failure, style)]
 
 
 def _is_listed(failure: FailedOperation, style: DisplayOptions) -> bool:
@@ -50,7 +50,7 @@ def _is_listed(failure: FailedOperation, style: DisplayOptions) -> bool:
 
 
 def format_failure(failure: FailedOperation, style: DisplayOptions, calendar: Clock) -> list[str]:
-    """The lines for a failure; since 2.0 a single one."""
+    """Return the lines for a failure; since 2.0 a single one."""
     if style.dialect.has_plain_lists:
         return _format_legacy(failure, style, calendar)
     return [_format_technical(failure, style, calendar) if style.detail else _format_friendly(failure, style, calendar)]
@@ -64,7 +64,8 @@ def _format_legacy(failure: FailedOperation, style: DisplayOptions, calendar: Cl
     operation = failure.operation
     reason = get_recorded_value(failure, "exit-reason")
     first = (
-        f"{_get_operation_key(operation)} on {failure.node.name} '{describe_agent_exit(operation.rc, style.dialect)}' ({operation.rc}): "
+        f"{_get_operation_key(operation)} on {failure.node.name} "
+        f"'{describe_agent_exit(operation.rc, style.dialect)}' ({operation.rc}): "
         f"call={operation.call_id}, status={describe_execution_status(operation.status, style.dialect)}, "
         f"exitreason='{'none' if reason is None else reason}',"
     )
@@ -79,7 +80,8 @@ def _format_technical(failure: FailedOperation, style: DisplayOptions, calendar:
     rc = max(operation.rc, 0)
     text = (
         f"{_get_operation_key(operation)} on {failure.node.name} '{describe_agent_exit(rc, style.dialect)}' ({rc}): "
-        f"call={get_recorded_value(failure, 'call-id')}, status='{describe_execution_status(max(operation.status, 0), style.dialect)}'"
+        f"call={get_recorded_value(failure, 'call-id')}, "
+        f"status='{describe_execution_status(max(operation.status, 0), style.dialect)}'"
     )
     if operation.exit_reason:
         text += f", exitreason='{operation.exit_reason}'"
@@ -113,7 +115,7 @@ def _format_task(operation: HistoryEntry, style: DisplayOptions) -> str:
 
 
 def _split_operation_key(operation: HistoryEntry) -> tuple[str, str]:
-    """The resource and the task in an operation key `<resource>_<task>_<interval>`; a task may contain a `_`."""
+    """Return the resource and the task in an operation key `<resource>_<task>_<interval>`; a task may contain a `_`."""
     stem = _get_operation_key(operation).rpartition("_")[0]
     for task in ("migrate_to", "migrate_from"):
         if stem.endswith(f"_{task}"):

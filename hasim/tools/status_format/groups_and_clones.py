@@ -16,7 +16,7 @@ __all__ = ["build_resource_entry", "is_selected", "list_active_nodes"]
 
 
 def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:
-    """The entry of a resource with everything in it; None if nothing of it is shown.
+    """Return the entry of a resource with everything in it; None if nothing of it is shown.
 
     `chosen` means that a parent was selected by name, so that all its parts are shown.
     """
@@ -40,7 +40,7 @@ def _is_named(resource: Resource, style: DisplayOptions) -> bool:
 
 
 def is_selected(resource: Resource, style: DisplayOptions) -> bool:
-    """Whether the style selects a resource or anything in it by name; for a bundle also parts of its replicas."""
+    """Return whether a resource or a descendant (including replica parts of a bundle) is selected by name."""
     parts = list(resource.walk())
     if isinstance(resource, Bundle):
         parts += [part for replica in resource.replicas for part in list_replica_parts(replica)]
@@ -157,7 +157,7 @@ class _CloneSummary:
 
     def _build_state_entries(self) -> list[ListEntry]:
         dialect = self.style.dialect
-        found = []
+        entries = []
         plural = "s" if dialect.has_master_role_names else ""
         promoted_word = format_role(Role.PROMOTED, dialect) + plural
         started_word = format_role(Role.STARTED, dialect)
@@ -168,11 +168,11 @@ class _CloneSummary:
         for word, nodes in ((promoted_word, self.promoted), (started_word, self.started)):
             names = _format_names(nodes, self.style)
             if names:
-                found.append(ListEntry(f"{word}: [ {' '.join(names)} ]"))
+                entries.append(ListEntry(f"{word}: [ {' '.join(names)} ]"))
         if self.style.inactive:
             self._find_stopped(sum(len(_format_names(nodes, self.style)) for nodes in (self.promoted, self.started)))
-            found += [ListEntry(f"{state}: [ {' '.join(self.stopped[state])} ]") for state in sorted(self.stopped)]
-        return found
+            entries += [ListEntry(f"{state}: [ {' '.join(self.stopped[state])} ]") for state in sorted(self.stopped)]
+        return entries
 
     def _find_stopped(self, active: int) -> None:
         clone = self.clone
@@ -192,13 +192,13 @@ class _CloneSummary:
 
 
 def _get_target_role(clone: Clone) -> Role:
-    """The target-role of a clone, or else of its first instance."""
+    """Return the target-role of a clone, or else of its first instance."""
     owners = [clone, *clone.children[:1]]
-    return Role.parse(next((each.meta["target-role"] for each in owners if "target-role" in each.meta), ""))
+    return Role.parse(next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), ""))
 
 
 def list_active_nodes(resource: Resource, style: DisplayOptions) -> list[Node]:
-    """The nodes where a resource counts as active.
+    """Return the nodes where a resource counts as active.
 
     Up to 2.1 a group, clone or bundle ignores parts that are unmanaged or blocked on an offline node.
     """

@@ -70,19 +70,19 @@ _UNITS = ((86_400_000, "d"), (3_600_000, "h"), (60_000, "m"))
 
 
 def get_recorded_rc(operation: HistoryEntry) -> int:
-    """The exit status for a listing: the originally recorded one, with 0 for a negative one."""
+    """Return the exit status for a listing: the originally recorded one, with 0 for a negative one."""
     return max(int(operation.other.get(RECORDED_RC, operation.rc)), 0)
 
 
 def get_recorded_task(operation: HistoryEntry) -> str:
-    """The name of the operation for a listing; a monitor without an interval is a probe."""
+    """Return the name of the operation for a listing; a monitor without an interval is a probe."""
     if operation.operation == "monitor" and operation.interval_ms == 0:
         return "probe"
     return operation.other.get(RECORDED_TASK, operation.operation)
 
 
 def describe_agent_exit(rc: int, dialect: Dialect) -> str:
-    """The meaning of an agent's exit status."""
+    """Return the meaning of an agent's exit status."""
     if dialect.has_plain_lists:
         return _EXITS_1_1.get(rc, "unknown")
     if dialect.has_fuller_lists and rc == 190:
@@ -91,34 +91,34 @@ def describe_agent_exit(rc: int, dialect: Dialect) -> str:
 
 
 def describe_probe_result(rc: int, dialect: Dialect) -> str:
-    """The text for the exit status of a failed probe, which is shown beside a stopped resource."""
+    """Return the text for the exit status of a failed probe, which is shown beside a stopped resource."""
     text = describe_agent_exit(rc, dialect)
     return text.capitalize() if dialect.has_fuller_lists else text
 
 
 def describe_execution_status(status: int, dialect: Dialect) -> str:
-    """The text for an execution status (``op-status``), which is independent of the agent's exit status."""
+    """Return the text for an execution status (``op-status``), which is independent of the agent's exit status."""
     if dialect.has_plain_lists:
         return _STATUSES_1_1.get(status, "UNKNOWN!")
     return _STATUSES.get(status, "UNKNOWN!")
 
 
 def format_role(role: Role, dialect: Dialect) -> str:
-    """The name of a role; in 1.1 the roles of promotable clones are Master and Slave."""
+    """Return the name of a role; in 1.1 the roles of promotable clones are Master and Slave."""
     if dialect.has_master_role_names:
         return {Role.PROMOTED: "Master", Role.UNPROMOTED: "Slave"}.get(role, role.text)
     return role.text
 
 
 def format_agent(resource: Primitive, dialect: Dialect) -> str:
-    """The agent in parentheses: `(ocf:heartbeat:apache)`, in 1.1 `(ocf::heartbeat:apache)`."""
+    """Return the agent in parentheses: `(ocf:heartbeat:apache)`, in 1.1 `(ocf::heartbeat:apache)`."""
     colons = "::" if dialect.has_plain_lists else ":"
     provider = colons + resource.provider if resource.provider else ""
     return f"({resource.agent_class}{provider}:{resource.type})"
 
 
 def format_duration(milliseconds: int, dialect: Dialect) -> str:
-    """A duration such as `10s`, `1m20.003s` or `62ms`. Up to 2.1, `1m` is written as `60s` and `1h` as `60m`."""
+    """Return a duration such as `10s`, `1m20.003s` or `62ms`. Up to 2.1, `1m` is written as `60s` and `1h` as `60m`."""
     text, rest = "", milliseconds
     least = 0 if dialect.has_fuller_lists else 1
     for size, unit in _UNITS:

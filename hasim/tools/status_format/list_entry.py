@@ -14,7 +14,7 @@ __all__ = ["ListEntry", "render_entries"]
 class ListEntry:
     """One line of a list without its indentation, and the entries below it.
 
-    `heading` marks a line that gets a colon at its end since 2.0, even if nothing is below. An entry without a text
+    `heading` marks a line that gets a colon at its end since 2.0, even if nothing is below. An entry without a string
     only indents the entries below it.
     """
 
@@ -26,9 +26,9 @@ class ListEntry:
 
 
 def render_entries(entries: Iterable[ListEntry], dialect: Dialect, depth: int = 0) -> list[str]:
-    """The entries as indented lines.
+    """Return the entries as indented lines.
 
-    Since 2.0 every line begins with `* ` and is indented by two blanks per level. In 1.1 it is indented by one blank,
+    Since 2.0 every line begins with `* ` and is indented by two spaces per level. In 1.1 it is indented by one space,
     and four more per level below the first.
     """
     lines = []

@@ -1,4 +1,4 @@
-"""The list of node attributes, with a remark if one shows that connectivity is lost."""
+"""The list of node attributes, with a note if one shows that connectivity is lost."""
 
 from __future__ import annotations
 
@@ -21,25 +21,25 @@ _HIDDEN_SINCE_2 = ("shutdown", "terminate", "standby", "fail-count", "last-failu
 
 
 def list_attribute_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]:
-    """The nodes whose attributes are listed: the online ones; since 2.0 only those with attributes to show."""
+    """Return the nodes whose attributes are listed: the online ones; since 2.0 only those with attributes to show."""
     online = [node for node in cluster.nodes if node.online and style.is_node_visible(node.name)]
     return [node for node in online if style.dialect.has_plain_lists or list_visible_attributes(node, style)]
 
 
 def list_visible_attributes(node: Node, style: DisplayOptions) -> list[tuple[str, str]]:
-    """The attributes of a node, sorted by name, without internal ones such as fail counts."""
+    """Return the attributes of a node, sorted by name, without internal ones such as fail counts."""
     hidden = _HIDDEN if style.dialect.has_plain_lists else _HIDDEN_SINCE_2
     return sorted((name, value) for name, value in node.attributes.items() if not name.startswith(hidden))
 
 
 def format_attributes(node: Node, style: DisplayOptions) -> list[str]:
-    """One line per attribute, with name and value in columns."""
+    """Return one line per attribute, with name and value in columns."""
     pairs = list_visible_attributes(node, style)
     return [f"{_pad(name, 32)}\t: {_pad(value, 10)}{_format_connectivity(name, value, node)}" for name, value in pairs]
 
 
 def _pad(text: str, width: int) -> str:
-    """The text padded with blanks to a width in bytes, as the real tools do it."""
+    """Return the text padded with spaces to a width in bytes, as the real tools do it."""
     return text + " " * (width - len(text.encode()))
 
 
@@ -54,7 +54,7 @@ def _format_connectivity(name: str, value: str, node: Node) -> str:
 
 
 def compute_expected_score(name: str, node: Node) -> int | None:
-    """The value of an attribute if all pinged hosts are reachable; None unless a ping resource on this node sets it."""
+    """Return a ping attribute's value when all hosts respond, or None if no ping resource on the node sets it."""
     for resource in _iter_primitives(node):
         if resource.type.lower() in ("ping", "pingd"):
             values = parameters(resource, node)
@@ -70,7 +70,7 @@ def _iter_primitives(node: Node) -> Iterator[Primitive]:
 
 
 def parse_leading_int(text: str) -> int:
-    """The integer at the beginning of a text; 0 if there is none."""
+    """Return the integer at the beginning of a string; 0 if there is none."""
     digits = text.strip()
     end = 1 if digits[:1] in ("-", "+") else 0
     while end < len(digits) and digits[end].isdigit():

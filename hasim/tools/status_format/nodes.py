@@ -30,7 +30,7 @@ _LISTS = (
 
 
 def build_node_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
-    """The node list: a line for each node in an unusual state, then a line per state for the rest."""
+    """Return the node list: a line for each node in an unusual state, then a line per state for the rest."""
     shown = [node for node in cluster.nodes if style.is_node_visible(node.name)]
     single = [
         ListEntry(format_node_line(node, cluster, style)) for node in shown if _needs_own_line(node, cluster, style)
@@ -57,7 +57,7 @@ def _needs_own_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> b
 
 
 def get_node_health(node: Node, cluster: WorkingSet) -> int:
-    """The node's worst health attribute: 1 for green (or none), 0 for yellow, -1 for red.
+    """Return the node's worst health attribute: 1 for green (or none), 0 for yellow, -1 for red.
 
     Always 1 if no node-health-strategy is set.
     """
@@ -68,7 +68,7 @@ def get_node_health(node: Node, cluster: WorkingSet) -> int:
 
 
 def _get_health_sign(value: str) -> int:
-    """The sign of a health value. A score counts as red if it is -INFINITY, else as green."""
+    """Return the sign of a health value. A score counts as red if it is -INFINITY, else as green."""
     colours = {"red": -1, "yellow": 0, "green": 1}
     if value.lower() in colours:
         return colours[value.lower()]
@@ -76,7 +76,7 @@ def _get_health_sign(value: str) -> int:
 
 
 def format_node_status(node: Node) -> str:
-    """The text for a node's state, which is shown after its name."""
+    """Return the text for a node's state, which is shown after its name."""
     if node.unclean:
         return f"UNCLEAN ({'online' if node.online else 'pending' if node.pending else 'offline'})"
     if node.pending:
@@ -92,7 +92,7 @@ def format_node_status(node: Node) -> str:
 
 
 def format_node_name(node: Node, style: DisplayOptions) -> str:
-    """A node's name; with details also its id, and for a guest node its host."""
+    """Return a node's name; with details also its id, and for a guest node its host."""
     if not style.detail:
         return node.name
     name = node.name
@@ -103,12 +103,12 @@ def format_node_name(node: Node, style: DisplayOptions) -> str:
 
 
 def format_node_heading(node: Node, style: DisplayOptions) -> str:
-    """The heading of a node's section: `Node: node1`, in 1.1 `Node node1`."""
+    """Return the heading of a node's section: `Node: node1`, in 1.1 `Node node1`."""
     return f"Node{'' if style.dialect.has_plain_lists else ':'} {format_node_name(node, style)}"
 
 
 def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> str:
-    """A node's name and state, with its health if it is not green, and with details its feature set."""
+    """Return a node's name and state, with its health if it is not green, and with details its feature set."""
     status = format_node_status(node)
     if not style.dialect.has_plain_lists:
         health = get_node_health(node, cluster)
@@ -119,17 +119,17 @@ def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> 
 
 
 def format_feature_set(node: Node, style: DisplayOptions) -> str:
-    """The text for the feature set of an online cluster node, if details are shown; else empty."""
+    """Return the text for the feature set of an online cluster node, if details are shown; else empty."""
     shown = style.detail and node.kind is NodeKind.CLUSTER and node.online
     return f", feature set {get_node_feature_set(node)}" if shown else ""
 
 
 def get_node_feature_set(node: Node) -> str:
-    """The feature set that the node's controller reported; nodes older than 3.15.1 report none."""
+    """Return the feature set that the node's controller reported; nodes older than 3.15.1 report none."""
     return node.attributes.get("#feature-set", "<3.15.1")
 
 
 def has_mixed_versions(cluster: WorkingSet) -> bool:
-    """Whether the online cluster nodes have different feature sets."""
-    found = {get_node_feature_set(node) for node in cluster.nodes if node.online and node.kind is NodeKind.CLUSTER}
-    return len(found) > 1
+    """Return whether the online cluster nodes have different feature sets."""
+    versions = {get_node_feature_set(node) for node in cluster.nodes if node.online and node.kind is NodeKind.CLUSTER}
+    return len(versions) > 1

@@ -30,32 +30,32 @@ _NOT_RUNNING = 7
 
 
 def list_history_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]:
-    """The online nodes in the order of their entries in the status section."""
+    """Return the online nodes in the order of their entries in the status section."""
     states = cluster.cib.status.all("node_state")
-    found = [cluster.node(state.id) for state in states]
-    return [node for node in found if node is not None and node.online and style.is_node_visible(node.name)]
+    nodes = [cluster.node(state.id) for state in states]
+    return [node for node in nodes if node is not None and node.online and style.is_node_visible(node.name)]
 
 
 def has_history(cluster: WorkingSet, style: DisplayOptions) -> bool:
-    """Whether the section is shown, even if it is empty: if any node is online and has been seen."""
+    """Return whether the section is shown, even if it is empty: if any node is online and has been seen."""
     return any(node.online and node.seen and style.is_node_visible(node.name) for node in cluster.nodes)
 
 
 def list_resource_histories(
     node: Node, cluster: WorkingSet, style: DisplayOptions
 ) -> list[tuple[str, Resource, ResourceHistory]]:
-    """The resource histories of a node, each with its name in the status section and its resource."""
-    found = []
+    """Return the resource histories of a node, each with its name in the status section and its resource."""
+    histories = []
     for history in cluster.histories:
         name = history.element.id
         resource = cluster.resource(name)
         if history.node is node and resource is not None and _is_selected(resource, style):
-            found.append((name, resource, history))
-    return found
+            histories.append((name, resource, history))
+    return histories
 
 
 def _is_selected(resource: Resource, style: DisplayOptions) -> bool:
-    """Whether the style selects a resource: in a group by its or the group's name, else by any name around it."""
+    """Return whether a resource is selected: in a group by its or the group's name, else by any ancestor's name."""
     top = resource.bundle or resource.top
     if not isinstance(top, Group):
         return is_selected(top, style)
@@ -63,8 +63,8 @@ def _is_selected(resource: Resource, style: DisplayOptions) -> bool:
 
 
 def build_migration_summary(cluster: WorkingSet, style: DisplayOptions, calendar: Clock) -> list[ListEntry]:
-    """The nodes with their failed resources and fail counts; 1.1 also lists nodes without failures."""
-    found = []
+    """Return the nodes with their failed resources and fail counts; 1.1 also lists nodes without failures."""
+    entries = []
     for node in list_history_nodes(cluster, style):
         below = tuple(
             ListEntry(_format_summary(name, resource, node, style, calendar))
@@ -72,8 +72,8 @@ def build_migration_summary(cluster: WorkingSet, style: DisplayOptions, calendar
             if _build_failure_entries(resource, node).count > 0
         )
         if below or style.dialect.has_plain_lists:
-            found.append(ListEntry(format_node_heading(node, style), below, heading=True))
-    return found
+            entries.append(ListEntry(format_node_heading(node, style), below, heading=True))
+    return entries
 
 
 def _build_failure_entries(resource: Resource, node: Node) -> FailCount:
@@ -91,8 +91,8 @@ def _format_summary(name: str, resource: Resource, node: Node, style: DisplayOpt
 
 
 def build_operation_entries(cluster: WorkingSet, style: DisplayOptions, calendar: Clock) -> list[ListEntry]:
-    """The nodes with their resources, and below each resource its operations."""
-    found = []
+    """Return the nodes with their resources, and below each resource its operations."""
+    entries = []
     for node in list_history_nodes(cluster, style):
         below = []
         for _, resource, history in list_resource_histories(node, cluster, style):
@@ -103,19 +103,19 @@ def build_operation_entries(cluster: WorkingSet, style: DisplayOptions, calendar
                     ListEntry(_format_summary(resource.name, resource, node, style, calendar), lines, heading=True)
                 )
         if below or style.dialect.has_plain_lists:
-            found.append(ListEntry(format_node_heading(node, style), tuple(below), heading=True))
-    return found
+            entries.append(ListEntry(format_node_heading(node, style), tuple(below), heading=True))
+    return entries
 
 
 def list_operations(history: ResourceHistory) -> list[tuple[HistoryEntry, Element]]:
-    """The operations to list with their XML entries, oldest first; without notifications and uneventful probes."""
+    """List the operations with their XML entries, oldest first, except notifications and uneventful probes."""
     entries = zip(history.operations, history.element.all("lrm_rsc_op"), strict=True)
     shown = [(operation, entry) for operation, entry in entries if _is_interesting(operation)]
     return merge_sort(shown, _compare)
 
 
 def get_last_change(entry: Element) -> int:
-    """The last-rc-change of a history entry in epoch seconds; 0 if it is missing."""
+    """Return the last-rc-change of a history entry in epoch seconds; 0 if it is missing."""
     return parse_integer(entry.get("last-rc-change")) or 0
 
 
@@ -144,12 +144,12 @@ def _format_times(entry: Element, style: DisplayOptions, calendar: Clock) -> lis
     if not style.timing:
         return []
     mark = "'" if style.dialect.has_plain_lists else '"'
-    found = []
+    parts = []
     changed = get_last_change(entry)
     if changed > 0:
-        found.append(f"last-rc-change={mark}{calendar(changed)}{mark}")
+        parts.append(f"last-rc-change={mark}{calendar(changed)}{mark}")
     mark = "" if style.dialect.has_plain_lists else mark
-    found += [
+    parts += [
         f"{name}={mark}{entry.get(name)}ms{mark}" for name in ("exec-time", "queue-time") if name in entry.attributes
     ]
-    return found
+    return parts

@@ -28,12 +28,12 @@ PENDING_STATES = {
 
 
 def build_primitive_entry(resource: Primitive, style: DisplayOptions) -> ListEntry:
-    """The entry of a primitive that is not a replica's part."""
+    """Return the entry of a primitive that is not a replica's part."""
     return ListEntry(format_primitive(resource, style), css=get_css_class(resource))
 
 
 def get_css_class(resource: Primitive) -> str:
-    """The CSS class of a primitive's line in HTML output."""
+    """Return the CSS class of a primitive's line in HTML output."""
     if not resource.managed:
         return "rsc-managed"
     if resource.failed or not resource.active_on:
@@ -44,17 +44,17 @@ def get_css_class(resource: Primitive) -> str:
 
 
 def format_primitive(
-    resource: Primitive, style: DisplayOptions, name: str = "", node: Node | None = None, *, whole: bool = True
+    resource: Primitive, style: DisplayOptions, name: str = "", node: Node | None = None, *, full: bool = True
 ) -> str:
-    """The line of a primitive; `name` replaces its own name.
+    """Format the line of a primitive; `name` overrides its own name.
 
-    With `whole`, it shows the node or the list of nodes where the resource is active, else the given `node`.
+    With `full`, the line shows the nodes where the resource is active, otherwise the given `node`.
     """
-    places = resource.active_on if whole else ([node] if node is not None else [])
-    if whole:
+    places = resource.active_on if full else ([node] if node is not None else [])
+    if full:
         locked = None if style.dialect.has_plain_lists else resource.lock_node
         node = resource.current_node or resource.pending_node or locked
-    several = whole and len(places) > 1
+    several = full and len(places) > 1
     shown = node if style.node_names and not several else None
     text = f"{name or resource.name}\t{format_agent(resource, style.dialect)}:\t{_format_state(resource, style)}"
     if shown is not None:
@@ -81,14 +81,14 @@ def _format_state(resource: Primitive, style: DisplayOptions) -> str:
 
 
 def get_displayed_role(resource: Primitive) -> Role:
-    """The role to show; for a started instance of a promotable clone that is Unpromoted."""
+    """Return the role to show; for a started instance of a promotable clone that is Unpromoted."""
     if resource.role is Role.STARTED and resource.top.promotable:
         return Role.UNPROMOTED
     return resource.role
 
 
 def find_failed_probe(resource: Resource, cluster: WorkingSet, node: Node | None) -> int | None:
-    """The exit status of a failed probe (on `node`) that is not listed as a failed action; None if there is none."""
+    """Return the exit status of a failed probe on `node` that is not listed as a failed action, or None."""
     top = resource.top
     name = top.children[0].configured_id if isinstance(top, Clone) and top.children else resource.id
     for failure in cluster.failures:

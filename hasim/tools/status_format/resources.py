@@ -15,20 +15,20 @@ __all__ = ["build_node_resource_entries", "build_resource_entries", "list_visibl
 
 
 def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
-    """The entries of all top-level resources that the style selects, in their order in the working set."""
-    found = []
+    """Return the entries of all top-level resources that the options select, in their order in the working set."""
+    entries = []
     if style.brief and not style.by_node:
-        primitives = (each for each in cluster.resources if isinstance(each, Primitive))
-        found += build_brief_entries((each for each in primitives if is_selected(each, style)), style)
+        primitives = (resource for resource in cluster.resources if isinstance(resource, Primitive))
+        entries += build_brief_entries((resource for resource in primitives if is_selected(resource, style)), style)
     for resource in list_visible_resources(cluster, style):
         entry = build_resource_entry(resource, style)
         if entry is not None:
-            found.append(entry)
-    return found
+            entries.append(entry)
+    return entries
 
 
 def list_visible_resources(cluster: WorkingSet, style: DisplayOptions) -> list[Resource]:
-    """The top-level resources that the style selects by their state."""
+    """Return the top-level resources that the options select by their state."""
     return [resource for resource in cluster.resources if _is_visible(resource, style)]
 
 
@@ -48,7 +48,7 @@ def _is_visible(resource: Resource, style: DisplayOptions) -> bool:
 
 
 def build_node_resource_entries(node: Node, style: DisplayOptions) -> list[ListEntry]:
-    """The entries of the resources on a node, without the node's name in each line."""
+    """Return the entries of the resources on a node, without the node's name in each line."""
     bare = replace(style, node_names=False)
     running = [leaf for resource in node.running for leaf in resource.leaves()]
     shown = [leaf for leaf in running if is_selected(leaf.bundle or leaf.top, style)]

@@ -29,7 +29,7 @@ _HEALTH = {1: "green", 0: "yellow", -1: "red"}
 
 
 def build_resource_element(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> Element | None:
-    """The element of a resource with everything in it; None if nothing of it is shown."""
+    """Return the element of a resource with everything in it; None if nothing of it is shown."""
     chosen = chosen or style.is_resource_visible(resource.id, resource.configured_id)
     if isinstance(resource, Primitive):
         return build_primitive_element(resource, style) if chosen else None
@@ -37,15 +37,15 @@ def build_resource_element(resource: Resource, style: DisplayOptions, *, chosen:
         return _build_bundle(resource, style, chosen)
     shown = [child for child in resource.children if _is_visible(child, style, chosen)]
     chosen = chosen or isinstance(resource, Clone)
-    found = (build_resource_element(child, style, chosen=chosen) for child in shown)
-    below = tuple(each for each in found if each is not None)
+    children = (build_resource_element(child, style, chosen=chosen) for child in shown)
+    below = tuple(child for child in children if child is not None)
     if isinstance(resource, Group):
         return Element("group", _build_group(resource), below) if below else None
     return Element("clone", _build_clone(resource, style), below) if shown else None
 
 
 def _is_visible(child: Resource, style: DisplayOptions, chosen: bool) -> bool:
-    """Whether a child is shown, according to its state, its nodes and the selected names."""
+    """Return whether a child is shown, according to its state, its nodes and the selected names."""
     active = child.is_active()
     if not active and not style.inactive:
         return False
@@ -57,7 +57,7 @@ def _is_visible(child: Resource, style: DisplayOptions, chosen: bool) -> bool:
 
 
 def build_primitive_element(resource: Primitive, style: DisplayOptions) -> Element:
-    """The element of a primitive, with the nodes where it is active."""
+    """Return the element of a primitive, with the nodes where it is active."""
     target = resource.meta.get("target-role")
     pending = PENDING_STATES.get(resource.pending_task) if style.pending else None
     attributes = {
@@ -112,14 +112,14 @@ def _build_clone(clone: Resource, style: DisplayOptions) -> dict[str, str]:
 
 def _get_target_role(clone: Resource) -> str:
     owners = [clone, *clone.children[:1]]
-    return next((each.meta["target-role"] for each in owners if "target-role" in each.meta), "")
+    return next((owner.meta["target-role"] for owner in owners if "target-role" in owner.meta), "")
 
 
 def _build_bundle(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Element | None:
     below = [
-        each
+        element
         for replica in list_visible_replicas(bundle, style)
-        if (each := _build_replica(replica, style, chosen)) is not None
+        if (element := _build_replica(replica, style, chosen)) is not None
     ]
     if not below:
         return None
@@ -145,7 +145,7 @@ def _build_replica(replica: Replica, style: DisplayOptions, chosen: bool) -> Ele
 
 
 def build_node_element(node: Node, cluster: WorkingSet, style: DisplayOptions) -> Element:
-    """The element of a node; when grouped by node, with its resources."""
+    """Return the element of a node; when grouped by node, with its resources."""
     attributes = {
         "name": node.name,
         "id": node.id,
@@ -176,13 +176,13 @@ def build_node_element(node: Node, cluster: WorkingSet, style: DisplayOptions) -
 
 
 def _is_selected(leaf: Primitive, style: DisplayOptions) -> bool:
-    """Whether the style selects a resource, or anything in the container that it belongs to."""
+    """Return whether the options select a resource, or anything in the container that it belongs to."""
     return is_selected(leaf.bundle or leaf.top, style)
 
 
 def _is_expected_up(node: Node, cluster: WorkingSet) -> bool:
-    """Whether a cluster node's controller is expected to be running."""
-    state = next((each for each in cluster.cib.status.all("node_state") if each.id == node.id), None)
+    """Return whether a cluster node's controller is expected to be running."""
+    state = next((node_state for node_state in cluster.cib.status.all("node_state") if node_state.id == node.id), None)
     if node.shutting_down:
         return False
     return state is not None and node.kind is NodeKind.CLUSTER and state.get("expected") == "member"

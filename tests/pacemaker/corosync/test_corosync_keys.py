@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators.corosync_page import PAGE, page
+from docs.generators.corosync_page import PAGE, render_page
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfError, parse, read_conf
 from hasim.pacemaker.corosync.conf_keys import KEYS, KeySupport, find_unsupported_settings
@@ -47,7 +47,7 @@ def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
 
 
 def test_the_page_lists_every_key() -> None:
-    assert PAGE.read_text(encoding="utf-8") == page()
+    assert PAGE.read_text(encoding="utf-8") == render_page()
 
 
 def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from docs.generators.timelines import COURSES, SETTLE, IncidentTimeline
+from docs.generators.timelines import SETTLE, TIMELINES, IncidentTimeline
 from hasim.session import Session
 from tests.support import DATA
 
@@ -76,7 +76,7 @@ def written(course: IncidentTimeline) -> str:
     return "".join(now[len(old) :] for now, old in zip(text(), before, strict=True))
 
 
-@pytest.mark.parametrize("course", [c for c in COURSES if c.step in STEPS], ids=lambda course: course.step)
+@pytest.mark.parametrize("course", [c for c in TIMELINES if c.step in STEPS], ids=lambda course: course.step)
 def test_every_recorded_notice_is_written(course: IncidentTimeline) -> None:
     (path,) = (DATA / "timelines").glob(f"{course.step}-*")
     recorded = list(masked(path.read_text(encoding="utf-8")))

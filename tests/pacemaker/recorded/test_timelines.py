@@ -9,7 +9,7 @@ from datetime import datetime
 import pytest
 
 from docs.generators import timelines
-from docs.generators.timelines import COURSES, IncidentTimeline
+from docs.generators.timelines import TIMELINES, IncidentTimeline
 from hasim.pacemaker import World
 from tests.support import DATA, ROOT
 from tests.support.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
@@ -93,9 +93,9 @@ def test_without_quorum_the_recorded_stops_come() -> None:
         assert [o for o in ours if o[1] == resource] == [o for o in real if o[1] == resource]
 
 
-@pytest.mark.parametrize("course", COURSES, ids=lambda course: course.step)
+@pytest.mark.parametrize("course", TIMELINES, ids=lambda course: course.step)
 def test_each_visible_event_comes_in_its_order_and_its_time(course: IncidentTimeline) -> None:
-    found = timelines.play(course)
+    found = timelines.simulate(course)
     assert [] == [sight.what for sight in course.sights if sight.what not in found]
     times = [found[sight.what] for sight in course.sights]
     assert not course.strict or sorted(times) == times
@@ -104,7 +104,7 @@ def test_each_visible_event_comes_in_its_order_and_its_time(course: IncidentTime
         assert sight.least <= time - begun <= sight.most, sight.what
 
 
-@pytest.mark.parametrize("course", COURSES, ids=lambda course: course.step)
+@pytest.mark.parametrize("course", TIMELINES, ids=lambda course: course.step)
 def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> None:
     """Else a range says nothing about the real cluster."""
     recorded = {sight.what: sight.recorded for sight in course.sights}
@@ -116,4 +116,4 @@ def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> N
 
 def test_the_table_of_the_documentation_is_what_is_simulated() -> None:
     """Made anew by ``python -m docs.generators.timelines > docs/timelines.md``."""
-    assert "\n".join(timelines.lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text(encoding="utf-8")
+    assert "\n".join(timelines.render_lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text(encoding="utf-8")

@@ -1,7 +1,7 @@
-"""Commands made up by chance for any CIB, for the comparison with the real crm.
+"""Generate random crm commands for any CIB, for differential testing.
 
-A small sample is a test; ``python -m tests.tools.crm.command_fuzzer --cases 200 --seed 1`` plays as many as one likes, each
-on one of the recorded CIBs, and tells what differs.
+The tests run a small sample. ``python -m tests.tools.crm.command_fuzzer --cases 200 --seed 1`` runs any number of
+cases on the recorded CIBs and reports the differences.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ VALUES = ("1", "10s", "foo", "INFINITY", "-INFINITY", "true", "false", "0", "", 
 
 
 class CommandFuzzer(StatementFuzzer):
-    """Writes about the objects that a CIB has, and about those of the other author."""
+    """Generates commands about the objects of a CIB and those of `StatementFuzzer`."""
 
     def __init__(self, seed: int, cib: str) -> None:
         super().__init__(seed)
@@ -41,7 +41,7 @@ class CommandFuzzer(StatementFuzzer):
         self.nodes = [each.get("uname", "") or "" for each in elements if each.tag == "node"]
 
     def id(self) -> str:
-        """Mostly something that is there."""
+        """Choose an id, usually of an existing object."""
         known = self.random.choice([self.ids, self.all, self.ids])
         return self.random.choice(known) if known and self.random.random() < 0.8 else super().id()
 
@@ -76,7 +76,7 @@ class CommandFuzzer(StatementFuzzer):
         return " ".join(["show", self.one("", "", "xml", "changed"), *words])
 
     def edit(self) -> str:
-        """A change of what is there."""
+        """Generate a change to an existing object."""
         return self.random.choice(
             [
                 lambda: f"delete {' '.join(self.id() for _ in range(self.random.randint(1, 3)))}",
@@ -105,7 +105,7 @@ class CommandFuzzer(StatementFuzzer):
         )()
 
     def operate(self) -> str:
-        """A line outside of the configuration level."""
+        """Return a line outside of the configuration level."""
         return self.random.choice(
             [
                 lambda: f"resource {self.one('start', 'stop', 'manage', 'unmanage', 'promote', 'demote')} {self.id()}",
@@ -127,12 +127,12 @@ class CommandFuzzer(StatementFuzzer):
         )()
 
     def shown(self, form: str) -> str:
-        """The configuration as our own crm shows it."""
+        """Return the configuration as our own crm shows it."""
         with tempfile.TemporaryDirectory() as folder:
             return SimulatedCrm(self.cib, Path(folder)).run(("configure", "show", *form.split()), "").stdout
 
     def damaged(self) -> str:
-        """The configuration as text, edited here and there as a person would."""
+        """Return the configuration text with random manual edits."""
         text = self.shown("")
         statements = text.replace("\\\n", "\0").split("\n")[:-1]
         statements = [each for each in statements if not each.startswith("xml")]  # in whose faults lxml speaks
@@ -160,7 +160,7 @@ class CommandFuzzer(StatementFuzzer):
         return "\n".join(statements).replace("\0", "\\\n") + "\n"
 
     def calls(self) -> Iterator[CrmCall]:
-        """Some calls on the CIB."""
+        """Generate calls for the CIB."""
         options = [["-F"], ["-n"], [], [], []]
         makers: list[Callable[[], CrmCall]] = [
             self.batch,
@@ -194,7 +194,7 @@ def _words(line: str) -> tuple[str, ...]:
 
 
 def as_of_now(text: str) -> str:
-    """The CIB with a feature set of this generation, as any running cluster would have it.
+    """Return the CIB with a feature set of this generation, as any running cluster would have it.
 
     With a much older one, crm would store its changes in a form that cannot say that elements change places.
     """
@@ -202,23 +202,23 @@ def as_of_now(text: str) -> str:
 
 
 def without_comments(text: str) -> str:
-    """The CIB without comments, which crm writes again and again, each time in other places."""
+    """Remove comments, which crm moves each time it writes the CIB."""
     return re.sub(r"(?s)<!--.*?-->", "", text)
 
 
 def found(seed: int, folder: Path) -> Iterator[CrmComparison]:
-    """Some calls on one of the recorded CIBs."""
+    """Generate calls for one of the recorded CIBs."""
     paths = list_recordings("peer/xml", "*.xml")
     cib = without_comments(as_of_now(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8")))
     yield from compare_calls(cib, CommandFuzzer(seed, cib).calls(), folder)
 
 
 HOST = ("got no meta-data", "no such resource agent")
-"""What the real crm says of agents that are not installed where the test runs."""
+"""The real crm's messages about agents that are not installed on the test host."""
 
 
 def kind(found: CrmComparison) -> str:
-    """What is to be said of a comparison; nothing where all is alike."""
+    """Classify the difference in a comparison; empty if there is none."""
     if found.crashed:
         return "the real crm crashed"
     if any(text in found.theirs.stderr for text in HOST):
@@ -232,7 +232,7 @@ def kind(found: CrmComparison) -> str:
 
 
 def main() -> None:
-    """Play many cases and tell what differs."""
+    """Run many cases and report the differences."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--cases", type=int, default=50)
     parser.add_argument("--seed", type=int, default=1)

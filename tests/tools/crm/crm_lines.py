@@ -26,7 +26,7 @@ NAMED = {
     "ls": "leaves out no name but breaks rows where they do not divide by three",
     "resource cleanup and refresh": "crm_resource ends with a segmentation fault on a file without status",
 }
-"""Where the real crm 4.4.1 crashes, contradicts itself or depends on chance: what it is about, and what happens."""
+"""Cases in which crm 4.4.1 crashes, is inconsistent or is nondeterministic, with what happens."""
 
 SHADOW = r"""
 configure property stonith-enabled=false

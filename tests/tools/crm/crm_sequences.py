@@ -30,7 +30,7 @@ class SequenceStep:
 
 
 def calls(text: str) -> list[SequenceStep]:
-    """One call a line."""
+    """Return one call a line."""
     return [SequenceStep(tuple(shlex.split(line))) for line in text.strip().splitlines()]
 
 

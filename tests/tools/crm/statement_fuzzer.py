@@ -1,4 +1,4 @@
-"""Statements made up by chance, often right and sometimes wrong, for the comparison with the real crm."""
+"""Generate random valid and invalid statements for differential testing of crm."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ SCORES = ("inf:", "-inf:", "100:", "0:", "mandatory:", "x:", "+5:", "")
 
 
 class StatementFuzzer:
-    """Writes statements that are often right."""
+    """Generates mostly valid statements."""
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)

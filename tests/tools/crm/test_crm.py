@@ -1,4 +1,4 @@
-"""crm on the tutorial's cluster: what it says in each generation, and what is never done by half."""
+"""crm on the tutorial's cluster: its output in each dialect, and the atomicity of its commands."""
 
 from __future__ import annotations
 

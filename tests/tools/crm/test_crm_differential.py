@@ -1,4 +1,4 @@
-"""The same commands through the real crm and through hasim's, on the same file: the same CIB, words and exit status."""
+"""The real and the simulated crm produce the same CIB, output and exit status."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from tests.tools.crm.crm_sequences import CIB, SEQUENCES
 from tests.tools.crm.statement_fuzzer import StatementFuzzer
 
 TOGETHER = 12
-"""So many lines are read by one run of crm: it need not ask each agent for its parameters once more for each line."""
+"""The number of lines per batch; batching saves crm from querying agent metadata for every line."""
 
 
 def single_calls(text: str) -> Iterator[CrmCall]:
-    """One call a line; a dialogue's pieces are its standard input."""
+    """Yield one call a line; a dialogue's pieces are its standard input."""
     for line in text.strip().split("\n"):
         if line.startswith("<"):
             yield CrmCall((), line[1:].replace("|", "\n") + "\n")
@@ -32,7 +32,7 @@ def single_calls(text: str) -> Iterator[CrmCall]:
 
 
 def together(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
-    """Commands without options and input go together as the lines of one batch, all else by itself."""
+    """Batch the commands that have no options or input; run the others individually."""
     waiting: list[str] = []
     for call in calls:
         alone = bool(call.stdin) or len(call.arguments) < 2 or call.arguments[0].startswith("-")
@@ -96,7 +96,7 @@ def test_every_kind_of_command_is_played():
 @pytest.mark.unpublished
 @pytest.mark.parametrize("seed", generate_seeds(4, first=1))
 def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
-    """A sample of what ``python -m tests.tools.crm.command_fuzzer`` plays by the thousand."""
+    """A sample of the cases that ``python -m tests.tools.crm.command_fuzzer`` generates."""
     require_shared("peer")
     wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]
     assert "\n".join(map(str, wrong)) == ""

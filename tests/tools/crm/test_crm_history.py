@@ -1,4 +1,4 @@
-"""`crm history`: what our crm tells of a simulated cluster is what the real one reads out of that cluster's logs."""
+"""`crm history` reports the same as the real crm does from the simulated cluster's logs."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ history events
 
 @cache
 def session(dialect: str) -> Session:
-    """A web server that was killed, and a node that went and came back: two nodes were DC."""
+    """Return a session with a killed web server and a rebooted node, so that both nodes have been DC."""
     found = Session("tutorial", dialect=dialect, timezone="UTC")
     for line in ("killall -9 httpd", "crm configure primitive d ocf:pacemaker:Dummy", "crm node standby node2"):
         found.run("node1", line)
@@ -103,7 +103,7 @@ def session(dialect: str) -> Session:
 
 
 def report(dialect: str, folder: Path) -> None:
-    """What `crm report` collects from the nodes: logs, the CIB, and the scheduler's inputs."""
+    """Write what `crm report` collects: logs, the CIB and the scheduler inputs."""
     found = session(dialect)
     (folder / "description.txt").write_text("")
     for node in ("node1", "node2"):
@@ -120,7 +120,7 @@ def report(dialect: str, folder: Path) -> None:
 
 
 def level(text: str, folder: Path) -> str:
-    """Without colours, without what tells where and when a report was made, and with the folder of a live one."""
+    """Strip colours and the report's origin and time, and use the folder of a live report."""
     text = re.sub(r"\x1b\[\d+m", "", text).replace(str(folder), "/var/cache/crm/history-root/live")
     text = text.replace("INFO: Retrieving information from cluster nodes, please wait...\n", "")
     text = re.sub(r"(?m)^INFO: install graphviz to see a transition graph\n", "", text)
@@ -141,7 +141,7 @@ def ours(dialect: str, line: str, folder: Path) -> tuple[str, str, int]:
 
 @pytest.fixture(scope="module", params=["1.1", "2.1"])
 def made(request, tmp_path_factory):
-    """A report of each generation, and a home for the real crm."""
+    """Create a report for each dialect, and a home directory for the real crm."""
     folder, home = tmp_path_factory.mktemp("report"), tmp_path_factory.mktemp("home")
     report(request.param, folder)
     (home / "cib.xml").write_text(session(request.param).run("node2", "cibadmin -Q").stdout, encoding="utf-8")
@@ -167,7 +167,7 @@ def test_settings_last_as_long_as_a_run(made):
 
 
 def _simulations_apart(said: tuple[str, str, int]) -> tuple[str, str, int]:
-    """Without what crm_simulate printed, which is the text of Pacemaker 3.0 here."""
+    """Strip the output of crm_simulate, which hasim prints in the format of Pacemaker 3.0."""
     told = "INFO: running ptest with "
     if told not in said[0] + said[1]:
         return said

@@ -1,4 +1,4 @@
-"""`crm configure show` on configurations drawn from Pacemaker's schemas, against the real crm."""
+"""`crm configure show` against the real crm, on configurations generated from Pacemaker's schemas."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def test_show_says_what_the_real_one_says(schema, tmp_path):
 
 @pytest.mark.differential
 def test_the_server_says_what_the_program_says(tmp_path):
-    """The real crm is started once for all these tests; what that answers is what a fresh start answers."""
+    """The fork server gives the same results as a freshly started crm."""
     import subprocess
 
     program = require_program("crm")

@@ -1,4 +1,4 @@
-"""What is known of resource agents, against what they say of themselves."""
+"""The agent table matches the metadata of the real agents."""
 
 import subprocess
 import xml.etree.ElementTree as ElementTree

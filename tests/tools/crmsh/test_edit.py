@@ -1,4 +1,4 @@
-"""Edits of a configuration: what they change, what they leave alone, what is said."""
+"""Configuration edits: their effects and their messages."""
 
 import pytest
 
@@ -189,7 +189,7 @@ def test_a_text_is_loaded_whole_or_not_at_all():
 @pytest.mark.unpublished
 @pytest.mark.parametrize("path", list_recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
 def test_an_edit_leaves_all_other_objects_alone(path):
-    """Of a hundred configurations: one more primitive, nothing else in the document is another object."""
+    """Adding a primitive to each of a hundred configurations leaves all other elements identical."""
     cib = Cib.parse(path.read_text(encoding="utf-8"))
     draft = DraftCib(cib)
     assert run(draft, "primitive one-more ocf:pacemaker:Dummy params fake=1")

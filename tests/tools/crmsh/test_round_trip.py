@@ -1,4 +1,4 @@
-"""What is shown can be loaded: the same configuration comes back, as statements and as XML."""
+"""Showing and reloading a configuration preserves it, both as statements and as XML."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RECORDED = list_recordings("peer", "xml/*.xml")
 
 
 def read(text: str) -> Cib:
-    """A CIB as crm takes it up."""
+    """Return a CIB as crm takes it up."""
     cib = Cib.parse(text)
     return cib.with_section(normalize_for_storage(cib.configuration))
 
@@ -30,7 +30,7 @@ def text_of(cib: Cib) -> str:
 
 
 def says_a_name_twice(configuration: Element) -> bool:
-    """The language has one value for a name: of two in one set the last one stays."""
+    """Return whether a set repeats a name; statements keep only the last value."""
     sets = [[pair.get("name") for pair in each.all("nvpair")] for each in configuration.walk()]
     return any(len(names) != len(set(names)) for names in sets)
 

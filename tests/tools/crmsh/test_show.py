@@ -10,7 +10,7 @@ from hasim.tools.crmsh.schema import CibSchema
 from tests.support import RECORDINGS, list_recordings, require_shared
 
 ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"
-"""crmsh names a comment between objects by an address in its memory: such a line cannot be foretold."""
+"""crmsh names a comment between objects by its memory address, which is unpredictable."""
 
 
 def schema_of(cib: Cib) -> CibSchema:
@@ -50,7 +50,7 @@ def test_every_configuration_is_shown_as_crmsh_shows_it():
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 @pytest.mark.parametrize("first", range(4))
 def test_what_is_shown_can_be_read_again(first):
-    """Loaded into the same configuration it leaves the XML alone, loaded into an empty one it is shown alike."""
+    """Reloading leaves the XML unchanged, and loading into an empty CIB gives the same text."""
     changed, different = [], []
     for name in CASES[first::4]:
         cib = read(name)

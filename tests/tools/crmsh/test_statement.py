@@ -1,4 +1,4 @@
-"""Statements into elements, and what is said of lines that are none."""
+"""Parsing statements into elements, and syntax error messages."""
 
 import pytest
 

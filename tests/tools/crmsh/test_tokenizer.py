@@ -1,4 +1,4 @@
-"""Lines and words: continuation, shell quoting, places."""
+"""Tokenizing: line continuation, shell quoting and positions."""
 
 import shlex
 

@@ -1,4 +1,4 @@
-"""Changes of a CIB's structure, drawn by a seeded generator: clusters that nobody has written down.
+"""Seeded random mutations of a CIB's structure.
 
 `changed(text, seed)` makes up to eight changes, each of which leaves a CIB that Pacemaker could hold.
 """
@@ -13,7 +13,7 @@ __all__ = ["changed"]
 
 
 def changed(text: str, seed: int, most: int = 8) -> str:
-    """A CIB with some changes."""
+    """Return a CIB with some changes."""
     draft = MutableCib(text, seed)
     for _ in range(draft.random.randint(1, most)):
         draft.one(*draft.one(configuration.CHANGES, status.CHANGES))(draft)

@@ -1,4 +1,4 @@
-"""Changes of the configuration: values, wrappings, names, constraints, and the sections that few clusters have."""
+"""Random configuration changes: values, containers, names, constraints and uncommon sections."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ AGENTS = (
 
 
 def meta(draft: MutableCib) -> None:
-    """A meta attribute of a resource is set."""
+    """Set a meta-attribute of a resource."""
     owners = [*draft.resources(), *draft.section("resources").findall("template")]
     if owners:
         name = draft.one(*META)
@@ -98,7 +98,7 @@ def meta(draft: MutableCib) -> None:
 
 
 def defaults(draft: MutableCib) -> None:
-    """Defaults of resources or operations are set, perhaps under a rule."""
+    """Set resource or operation defaults, possibly with a rule."""
     tag = draft.one("rsc_defaults", "rsc_defaults", "op_defaults")
     section = draft.section(tag)
     name = draft.one(*META) if tag == "rsc_defaults" else draft.one("timeout", "on-fail", "enabled", "record-pending")
@@ -112,7 +112,7 @@ def defaults(draft: MutableCib) -> None:
 
 
 def less(draft: MutableCib) -> None:
-    """A name/value pair, or a whole set, goes."""
+    """Remove a name/value pair or a whole set."""
     found = [each for each in draft.configuration.iter() if each.tag in ("nvpair", "meta_attributes", "op")]
     if found:
         gone = draft.one(*found)
@@ -121,7 +121,7 @@ def less(draft: MutableCib) -> None:
 
 
 def option(draft: MutableCib) -> None:
-    """A cluster option is set."""
+    """Set a cluster option."""
     name = draft.one(*OPTIONS)
     section = draft.section("crm_config")
     if section.find("cluster_property_set") is None or draft.likely(0.1):
@@ -134,7 +134,7 @@ def option(draft: MutableCib) -> None:
 
 
 def node_attribute(draft: MutableCib) -> None:
-    """A permanent attribute or a utilization of a node is set."""
+    """Set a permanent attribute or the utilization of a node."""
     for node in draft.some(draft.nodes(), 2):
         name = draft.one(*NODE_ATTRIBUTES)
         draft.set_pair(node, "instance_attributes", name, draft.one(*NODE_ATTRIBUTES[name]))
@@ -143,7 +143,7 @@ def node_attribute(draft: MutableCib) -> None:
 
 
 def node(draft: MutableCib) -> None:
-    """A node comes, goes, or is of another type."""
+    """Add or remove a node, or change its type."""
     nodes = draft.nodes()
     what = draft.one("new", "gone", "type", "name")
     if what == "new" or not nodes:
@@ -158,14 +158,14 @@ def node(draft: MutableCib) -> None:
 
 
 def utilization(draft: MutableCib) -> None:
-    """What a resource uses."""
+    """Set the utilization of a resource."""
     primitives = draft.resources("primitive")
     if primitives:
         draft.set_pair(draft.one(*primitives), "utilization", draft.one("cpu", "memory"), draft.one("2", "99"))
 
 
 def parameter(draft: MutableCib) -> None:
-    """A parameter of a resource or of an operation."""
+    """Set a parameter of a resource or an operation."""
     owners = [*draft.resources("primitive"), *draft.section("resources").iter("op")]
     if owners:
         name = draft.one("name", "host_list", "multiplier", "state", "fake", "envfile", "ip", "is-managed")
@@ -174,7 +174,7 @@ def parameter(draft: MutableCib) -> None:
 
 
 def operation(draft: MutableCib) -> None:
-    """An operation is configured, or differently."""
+    """Add or change an operation."""
     primitives = [*draft.resources("primitive"), *draft.section("resources").findall("template")]
     if not primitives:
         return
@@ -192,7 +192,7 @@ def operation(draft: MutableCib) -> None:
 
 
 def agent(draft: MutableCib) -> None:
-    """A primitive is of another kind."""
+    """Change the agent of a primitive."""
     primitives = [each for each in draft.resources("primitive") if each.get("class")]
     if primitives:
         chosen, (standard, provider, kind) = draft.one(*primitives), draft.one(*AGENTS)
@@ -204,7 +204,7 @@ def agent(draft: MutableCib) -> None:
 
 
 def resource(draft: MutableCib) -> None:
-    """A new primitive."""
+    """Add a primitive."""
     _new_primitive(draft, draft.section("resources"))
 
 
@@ -217,7 +217,7 @@ def _new_primitive(draft: MutableCib, parent: ET.Element, id: str = "") -> ET.El
 
 
 def removed(draft: MutableCib) -> None:
-    """A resource goes from the configuration, with what refers to it; its histories stay."""
+    """Remove a resource and the references to it, but keep its histories."""
     tops = list(draft.section("resources"))
     inner = [each for each in draft.resources("primitive") if draft.parent(each).tag == "group"]
     if not tops:
@@ -257,7 +257,7 @@ def _forget(draft: MutableCib, id: str) -> None:
 
 
 def cloned(draft: MutableCib) -> None:
-    """A top-level primitive or group becomes a clone's."""
+    """Clone a top-level primitive or group."""
     tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group")]
     if tops:
         inner = draft.one(*tops)
@@ -269,7 +269,7 @@ def cloned(draft: MutableCib) -> None:
 
 
 def grouped(draft: MutableCib) -> None:
-    """A primitive becomes a group's member, perhaps not the only one."""
+    """Move a primitive into a group."""
     free = [each for each in draft.resources("primitive") if draft.parent(each).tag in ("resources", "clone")]
     if free:
         inner = draft.one(*free)
@@ -286,7 +286,7 @@ def _wrap(draft: MutableCib, inner: ET.Element, outer: ET.Element) -> None:
 
 
 def unwrapped(draft: MutableCib) -> None:
-    """What was in a clone or group stands alone; what referred to that goes."""
+    """Dissolve a clone or group and remove the references to it."""
     outer = [each for each in draft.section("resources") if each.tag in ("clone", "group", "master")]
     if outer:
         chosen = draft.one(*outer)
@@ -297,7 +297,7 @@ def unwrapped(draft: MutableCib) -> None:
 
 
 def bundle(draft: MutableCib) -> None:
-    """A container bundle, with or without something in it."""
+    """Add a bundle, with or without a primitive."""
     made = draft.add(draft.section("resources"), "bundle", id=draft.new_id("bun"))
     container = ET.SubElement(made, draft.one("docker", "podman"), {"image": draft.one("pcmk:http", "x")})
     for name, values in (("replicas", ("1", "2", "3")), ("replicas-per-host", ("1", "2")), ("promoted-max", ("1",))):
@@ -324,7 +324,7 @@ def bundle(draft: MutableCib) -> None:
 
 
 def remote(draft: MutableCib) -> None:
-    """A remote node, or a guest node inside a primitive."""
+    """Add a remote or guest node."""
     if draft.likely(0.5):
         made = ET.SubElement(draft.section("resources"), "primitive", {"id": draft.new_id("rem"), "class": "ocf"})
         made.attrib |= {"provider": "pacemaker", "type": "remote"}
@@ -338,7 +338,7 @@ def remote(draft: MutableCib) -> None:
 
 
 def template(draft: MutableCib) -> None:
-    """A template, and a primitive that takes after it."""
+    """Add a template and a primitive that uses it."""
     section = draft.section("resources")
     made = ET.Element(
         "template", {"id": draft.new_id("tmpl"), "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
@@ -360,7 +360,7 @@ def template(draft: MutableCib) -> None:
 
 
 def location(draft: MutableCib) -> None:
-    """A location constraint of one form or another."""
+    """Add a location constraint."""
     ids = draft.ids()
     if not ids:
         return
@@ -482,7 +482,7 @@ def _date(draft: MutableCib, rule: ET.Element) -> None:
 
 
 def colocation(draft: MutableCib) -> None:
-    """A colocation of two, or of sets."""
+    """Add a colocation of two resources or of sets."""
     if len(ids := draft.ids()) > 1:
         made = draft.add(draft.section("constraints"), "rsc_colocation")
         if draft.likely(0.5):
@@ -496,7 +496,7 @@ def colocation(draft: MutableCib) -> None:
 
 
 def order(draft: MutableCib) -> None:
-    """An order of two, or of sets."""
+    """Add an ordering of two resources or of sets."""
     if len(ids := draft.ids()) > 1:
         made = draft.add(draft.section("constraints"), "rsc_order")
         if draft.likely(0.5):
@@ -513,7 +513,7 @@ def order(draft: MutableCib) -> None:
 
 
 def ticket(draft: MutableCib) -> None:
-    """A resource depends on a ticket, whose state may be known."""
+    """Make a resource depend on a ticket, and possibly record its state."""
     name = draft.one("ticketA", "ticketB", "T1", "\u00e9")
     if ids := draft.ids():
         made = draft.add(draft.section("constraints"), "rsc_ticket", ticket=name)
@@ -543,7 +543,7 @@ def ticket(draft: MutableCib) -> None:
 
 
 def topology(draft: MutableCib) -> None:
-    """Fencing levels for nodes by name, pattern or attribute."""
+    """Add fencing levels by node name, pattern or attribute."""
     section = draft.section("fencing-topology")
     devices = [each.get("id", "") for each in draft.resources("primitive") if each.get("class") == "stonith"]
     for _ in range(draft.one(1, 2, 3)):
@@ -557,7 +557,7 @@ def topology(draft: MutableCib) -> None:
 
 
 def tag(draft: MutableCib) -> None:
-    """A tag for some things that have ids."""
+    """Add a tag."""
     if ids := [*draft.ids(), *(each.get("id", "") for each in draft.section("constraints"))]:
         made = draft.add(draft.section("tags"), "tag", id=draft.new_id("tag"))
         for id in draft.some(ids):
@@ -565,7 +565,7 @@ def tag(draft: MutableCib) -> None:
 
 
 def alert(draft: MutableCib) -> None:
-    """An alert with what may belong to one."""
+    """Add an alert."""
     made = draft.add(draft.section("alerts"), "alert", path=draft.one("/usr/bin/x", "/a b/c"))
     if draft.likely(0.4):
         made.set("description", draft.one(*DESCRIPTIONS))
@@ -583,7 +583,7 @@ def alert(draft: MutableCib) -> None:
 
 
 def acl(draft: MutableCib) -> None:
-    """A role with permissions, and who has it."""
+    """Add an ACL role and its users."""
     section = draft.section("acls")
     role = draft.add(section, "acl_role", id=draft.new_id("role"))
     if draft.likely(0.2):
@@ -602,7 +602,7 @@ def acl(draft: MutableCib) -> None:
 
 
 def description(draft: MutableCib) -> None:
-    """Things are described, or two by the same words."""
+    """Add descriptions, possibly identical ones."""
     kinds = ("primitive", "group", "clone", "bundle", "node", "template")
     owners = [each for each in draft.configuration.iter() if each.tag in kinds]
     text = draft.one(*DESCRIPTIONS)
@@ -611,7 +611,7 @@ def description(draft: MutableCib) -> None:
 
 
 def renamed(draft: MutableCib) -> None:
-    """A resource has a name that is rare, wherever it is named."""
+    """Give a resource an unusual name, and update the references to it."""
     ids = draft.ids()
     if not ids:
         return
@@ -628,7 +628,7 @@ def renamed(draft: MutableCib) -> None:
 
 
 def references(draft: MutableCib) -> None:
-    """A set of attributes is another one's, by reference."""
+    """Make an attribute set a reference to another."""
     for kind in draft.some(("meta_attributes", "instance_attributes", "operations")):
         found = [each for each in draft.section("resources").iter(kind) if each.get("id") and not each.get("id-ref")]
         primitives = [each for each in draft.resources("primitive") if each.find(kind) is None]
@@ -638,7 +638,7 @@ def references(draft: MutableCib) -> None:
 
 
 def ruled(draft: MutableCib) -> None:
-    """A set of attributes holds under a rule only, or has a score."""
+    """Give an attribute set a rule or a score."""
     owners = draft.resources("primitive")
     if owners:
         tag = draft.one("meta_attributes", "instance_attributes")
@@ -654,7 +654,7 @@ def ruled(draft: MutableCib) -> None:
 
 
 def doubled(draft: MutableCib) -> None:
-    """A resource is there once more, under other ids."""
+    """Duplicate a resource under new ids."""
     tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group", "clone")]
     if tops:
         made = copy.deepcopy(draft.one(*tops))
@@ -665,7 +665,7 @@ def doubled(draft: MutableCib) -> None:
 
 
 def emptied(draft: MutableCib) -> None:
-    """A section is empty, or absent where it may be."""
+    """Empty a section, or remove it if it is optional."""
     name = draft.one("constraints", "crm_config", "rsc_defaults", "op_defaults", "fencing-topology", "tags", "alerts")
     draft.section(name).clear()
     if name not in ("constraints", "crm_config") and draft.likely(0.5):

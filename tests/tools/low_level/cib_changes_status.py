@@ -1,4 +1,4 @@
-"""Changes of the status section: where nodes are, what happened on them, and what is remembered of failures."""
+"""Random changes of the status section: node states, operation histories and fail counts."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ TRANSIENT = {
 
 
 def node_state(draft: MutableCib) -> None:
-    """A node is seen differently."""
+    """Change the state of a node."""
     for state in draft.some(draft.states(), 2):
         for name in draft.some(("in_ccm", "crmd", "join", "expected", "uname", "in_ccm"), 3):
             values = {
@@ -45,7 +45,7 @@ def node_state(draft: MutableCib) -> None:
 
 
 def state_gone(draft: MutableCib) -> None:
-    """A node was never seen, or nothing is known of its histories or attributes."""
+    """Remove a node's state, histories or attributes."""
     if states := draft.states():
         state = draft.one(*states)
         part = state.find(draft.one("lrm", "transient_attributes"))
@@ -56,7 +56,7 @@ def state_gone(draft: MutableCib) -> None:
 
 
 def state_new(draft: MutableCib) -> None:
-    """A node has a state that had none; also one that is in no list of nodes, or a remote node."""
+    """Add a state for a node that has none, possibly an unconfigured or remote one."""
     known = {each.get("id") for each in draft.states()}
     free = [each for each in draft.nodes() if each.get("id") not in known]
     if free:
@@ -71,7 +71,7 @@ def state_new(draft: MutableCib) -> None:
 
 
 def remote_state(draft: MutableCib) -> None:
-    """A remote or guest node has a state."""
+    """Add a state for a remote or guest node."""
     names = [each.get("id", "") for each in draft.resources("primitive") if each.get("type") == "remote"]
     pairs = draft.section("resources").iter("nvpair")
     names += [each.get("value", "") for each in pairs if each.get("name") == "remote-node"]
@@ -86,7 +86,7 @@ def remote_state(draft: MutableCib) -> None:
 
 
 def transient(draft: MutableCib) -> None:
-    """A transient attribute is set."""
+    """Set a transient attribute."""
     for state in draft.some(draft.states(), 2):
         name = draft.one(*TRANSIENT)
         _set_transient(draft, state, name, draft.one(*TRANSIENT[name]))
@@ -100,7 +100,7 @@ def _set_transient(draft: MutableCib, state: ET.Element, name: str, value: str) 
 
 
 def fail_count(draft: MutableCib) -> None:
-    """A fail count, with or without the time of the last failure."""
+    """Set a fail count, with or without the time of the last failure."""
     ids = draft.ids("primitive")
     if not ids:
         return
@@ -115,7 +115,7 @@ def fail_count(draft: MutableCib) -> None:
 
 
 def result(draft: MutableCib) -> None:
-    """An operation ended otherwise; its magic may say so too."""
+    """Change the result of an operation, and possibly its transition magic."""
     for entry in draft.some(draft.operations(), 3):
         if draft.likely(0.8):
             entry.set("rc-code", draft.one(*CODES))
@@ -134,7 +134,7 @@ def _magic(entry: ET.Element) -> None:
 
 
 def pending(draft: MutableCib) -> None:
-    """An operation is under way."""
+    """Mark an operation as pending."""
     if entries := draft.operations():
         entry = draft.one(*entries)
         entry.attrib |= {"op-status": "-1", "rc-code": draft.one("193", "-1"), "call-id": "-1"}
@@ -151,7 +151,7 @@ def _task(entry: ET.Element, task: str) -> None:
 
 
 def otherwise(draft: MutableCib) -> None:
-    """An operation was another one, of another interval, at another time, in another order."""
+    """Change the name, interval, time or order of an operation."""
     for entry in draft.some(draft.operations(), 2):
         match draft.one("task", "interval", "time", "call", "less", "times"):
             case "task":
@@ -170,7 +170,7 @@ def otherwise(draft: MutableCib) -> None:
 
 
 def entry(draft: MutableCib) -> None:
-    """One more operation in a history."""
+    """Add an operation to a history."""
     if not (histories := draft.histories()):
         return
     history = draft.one(*histories)
@@ -202,7 +202,7 @@ def _migration(draft: MutableCib, entry: ET.Element) -> None:
 
 
 def migration(draft: MutableCib) -> None:
-    """A live migration that ended, failed or is under way."""
+    """Add a completed, failed or pending live migration."""
     states = [each for each in draft.states() if each.find("lrm/lrm_resources") is not None]
     if len(states) < 2 or not (ids := draft.ids("primitive")):
         return
@@ -248,7 +248,7 @@ def _history(draft: MutableCib, state: ET.Element, id: str) -> ET.Element:
 
 
 def copied(draft: MutableCib) -> None:
-    """What happened on one node happened on another too."""
+    """Copy a history to another node."""
     if (histories := draft.histories()) and (states := draft.states()):
         history, state = draft.one(*histories), draft.one(*states)
         holder = state.find("lrm/lrm_resources")
@@ -261,7 +261,7 @@ def copied(draft: MutableCib) -> None:
 
 
 def running(draft: MutableCib) -> None:
-    """A resource runs on a node, or is found not to."""
+    """Record a resource as running or stopped on a node."""
     ids = draft.ids("primitive")
     if not ids or not draft.states():
         return
@@ -289,7 +289,7 @@ def running(draft: MutableCib) -> None:
 
 
 def orphaned(draft: MutableCib) -> None:
-    """A history belongs to a resource, or an instance, that is not configured."""
+    """Add a history for an unconfigured resource or instance."""
     if histories := draft.histories():
         history = draft.one(*histories)
         old = history.get("id", "")
@@ -305,14 +305,14 @@ def orphaned(draft: MutableCib) -> None:
 
 
 def forgotten(draft: MutableCib) -> None:
-    """A history, or an entry of one, is gone."""
+    """Remove a history or one of its entries."""
     if found := [*draft.histories(), *draft.operations()]:
         gone = draft.one(*found)
         draft.parent(gone).remove(gone)
 
 
 def container(draft: MutableCib) -> None:
-    """Parts of a bundle run: its containers, addresses, connections, and what is inside."""
+    """Record parts of a bundle as running."""
     bundles = draft.resources("bundle")
     if not bundles or not draft.states():
         return
@@ -341,7 +341,7 @@ def container(draft: MutableCib) -> None:
 
 
 def root(draft: MutableCib) -> None:
-    """Quorum, the DC, who changed what last."""
+    """Change the quorum, the DC or the last-change attributes."""
     for name, values in (
         ("have-quorum", ("0", "1")),
         ("dc-uuid", (*(each.get("id", "") for each in draft.nodes()), "nosuch")),

@@ -1,4 +1,4 @@
-"""A CIB while it is being changed: its parts by what they are, and ids that are still free."""
+"""A mutable CIB for random changes, with accessors and id allocation."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Value = TypeVar("Value")
 
 
 class MutableCib:
-    """The document, and chance."""
+    """A mutable CIB document and a random number generator."""
 
     def __init__(self, text: str, seed: int) -> None:
         self.root = ET.fromstring(text)
@@ -29,21 +29,21 @@ class MutableCib:
         self._counter = 0
 
     def text(self) -> str:
-        """The document."""
+        """Return the document."""
         return ET.tostring(self.root, encoding="unicode") + "\n"
 
     # chance
 
     def one(self, *values: Value) -> Value:
-        """One of some values."""
+        """Choose one of the values."""
         return self.random.choice(values)
 
     def some(self, values: Sequence[Value], most: int = 3) -> list[Value]:
-        """Up to `most` of the values, none twice."""
+        """Choose up to `most` distinct values."""
         return self.random.sample(list(values), min(len(values), self.random.randint(1, most)))
 
     def likely(self, chance: float) -> bool:
-        """True with that probability."""
+        """Return True with this probability."""
         return self.random.random() < chance
 
     # parts
@@ -59,51 +59,51 @@ class MutableCib:
         return self.part(self.root, "status")
 
     def part(self, parent: ET.Element, tag: str) -> ET.Element:
-        """The child of that name, made where it is absent."""
+        """Return the child with this tag, creating it if necessary."""
         found = parent.find(tag)
         return ET.SubElement(parent, tag) if found is None else found
 
     def section(self, tag: str) -> ET.Element:
-        """A section of the configuration; one that is made stands where the schema wants it."""
+        """Return a configuration section, creating it in schema order if necessary."""
         found = self.configuration.find(tag)
         if found is None:
             found = ET.SubElement(self.configuration, tag)
         return found
 
     def resources(self, *tags: str) -> list[ET.Element]:
-        """All resources of these kinds (of every kind for none), at any depth."""
+        """Return all resources of these kinds (of every kind for none), at any depth."""
         return [each for each in self.section("resources").iter() if each.tag in (tags or RESOURCES)]
 
     def parent(self, element: ET.Element) -> ET.Element:
-        """The element that holds another."""
+        """Return the element that holds another."""
         return next(each for each in self.root.iter() if element in list(each))
 
     def nodes(self) -> list[ET.Element]:
-        """The nodes of the configuration."""
+        """Return the nodes of the configuration."""
         return list(self.section("nodes").findall("node"))
 
     def names(self) -> list[str]:
-        """The names of the nodes."""
+        """Return the names of the nodes."""
         return [each.get("uname", "") for each in self.nodes()] or ["nosuch"]
 
     def states(self) -> list[ET.Element]:
-        """The states of the nodes in the status section."""
+        """Return the states of the nodes in the status section."""
         return list(self.status.findall("node_state"))
 
     def histories(self) -> list[ET.Element]:
-        """The histories of resources on nodes."""
+        """Return the histories of resources on nodes."""
         return list(self.status.iter("lrm_resource"))
 
     def operations(self) -> list[ET.Element]:
-        """The entries of all histories."""
+        """Return the entries of all histories."""
         return list(self.status.iter("lrm_rsc_op"))
 
     def ids(self, *tags: str) -> list[str]:
-        """The ids of all resources of these kinds."""
+        """Return the ids of all resources of these kinds."""
         return [each.get("id", "") for each in self.resources(*tags)]
 
     def new_id(self, stem: str = "x") -> str:
-        """An id that nothing has yet."""
+        """Return an unused id."""
         taken = {each.get("id") for each in self.root.iter()}
         while True:
             self._counter += 1
@@ -113,7 +113,7 @@ class MutableCib:
     # making
 
     def add(self, parent: ET.Element, tag: str, **attributes: str) -> ET.Element:
-        """A new child; `_` in the names of attributes stands for `-`, and an id is given unless there is one."""
+        """Return a new child; `_` in the names of attributes stands for `-`, and an id is given unless there is one."""
         values = {name.rstrip("_").replace("_", "-"): value for name, value in attributes.items()}
         if "id" not in values:
             values = {"id": self.new_id(tag.replace("_", "-")), **values}

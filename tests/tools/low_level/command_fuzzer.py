@@ -1,4 +1,4 @@
-"""Drawn command lines for the low-level tools: right and wrong words in every place where a word may stand."""
+"""Generate random valid and invalid command lines for the low-level tools."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _ATTRIBUTES = ("rack", "standby", "maintenance", "stonith-enabled", "cpu", "ping
 
 
 def draw(seed: int, length: int = 6) -> list[str]:
-    """A sequence of commands; the same seed gives the same one."""
+    """Return a sequence of commands; the same seed gives the same one."""
     drawer = _CommandLineFuzzer(Random(seed))
     return [drawer.command() for _ in range(length)]
 

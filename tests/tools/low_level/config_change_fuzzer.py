@@ -1,4 +1,4 @@
-"""Small clusters, and changes of their configuration drawn by chance: the examples for what has equivalents."""
+"""Small clusters and random configuration changes for testing equivalent commands."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def _with_value(cib: Cib, holder: Element, tag: str, set_id: str, name: str, val
 
 
 class ConfigChangeFuzzer:
-    """Draws changes. Each method takes a configuration and gives a changed one (or the same, where it does not fit)."""
+    """Generates changes. Each method returns a changed configuration, or the same one if it does not apply."""
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
@@ -301,5 +301,5 @@ class ConfigChangeFuzzer:
 
 
 def drawn_change(seed: int) -> Cib:
-    """`BASE` after a few changes drawn by chance."""
+    """Return `BASE` after a few random changes."""
     return ConfigChangeFuzzer(seed).change(BASE)

@@ -1,4 +1,4 @@
-"""Small CIBs, and the low-level tools on them: hasim's in this process, the real ones beside them."""
+"""Run the simulated and the real low-level tools on small CIBs."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def _state(node: str, active: tuple[str, ...], failures: int, failed_at: int) ->
 def tutorial_cib(
     *, web_on: str = "node1", httpd_runs: bool = True, failures: int = 0, failed_at: int = 0, versions: bool = True
 ) -> str:
-    """The tutorial's cluster: group web, cloned ping; `failures` of httpd happened on node1."""
+    """Return the tutorial's cluster: group web, cloned ping; `failures` of httpd happened on node1."""
     options = {"no-quorum-policy": "ignore", "stonith-enabled": "false"}
     if versions:
         options |= {"dc-version": "1.1.21-1.el7-f14e36f", "cluster-infrastructure": "corosync"}
@@ -118,7 +118,7 @@ def tutorial_cib(
 
 @dataclass
 class ToolResult:
-    """What a program said, its exit status, and the CIB after it."""
+    """The output and exit status of a program, and the resulting CIB."""
 
     out: str
     err: str

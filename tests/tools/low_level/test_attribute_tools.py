@@ -1,4 +1,4 @@
-"""crm_attribute, crm_standby, crm_failcount and the questions to daemons, as the real tools on a file."""
+"""crm_attribute, crm_standby, crm_failcount and daemon queries, compared with the real tools."""
 
 from __future__ import annotations
 

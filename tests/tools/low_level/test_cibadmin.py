@@ -1,4 +1,4 @@
-"""cibadmin as the real one, and the part of XPath it understands."""
+"""cibadmin and its XPath subset, compared with the real tool."""
 
 from __future__ import annotations
 

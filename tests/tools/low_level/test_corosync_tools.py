@@ -14,12 +14,12 @@ from tests.support.clusters import after, fault, kill_daemon, servers
 
 
 def say(world: World, line: str, node: str = "node1") -> CommandResult:
-    """What a line answers on a node."""
+    """Return the output of a line on a node."""
     return run_line(MutableCluster(world), node, line)
 
 
 def masked(text: str) -> list[str]:
-    """Lines without what differs from run to run: dates and the ring's sequence."""
+    """Mask dates and the ring sequence number."""
     text = re.sub(r"^Date: .*$", "Date:", text, flags=re.MULTILINE)
     return re.sub(r"^(Ring ID: +\w+)\.\w+$", r"\1", text, flags=re.MULTILINE).splitlines()
 

@@ -1,4 +1,4 @@
-"""crm_resource as the real one: output, exit status and the resulting CIB, on a file and on a live cluster."""
+"""crm_resource on a file and on a live cluster, compared with the real tool."""
 
 from __future__ import annotations
 

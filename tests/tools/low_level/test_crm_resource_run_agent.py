@@ -1,4 +1,4 @@
-"""Agents run by hand, past the cluster: crm_resource's --validate and --force-..."""
+"""Running agents directly with crm_resource --validate and --force-*."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Formatted output of tools on a live cluster: every document is one that the real tools' schema describes."""
+"""The XML output of the tools on a live cluster conforms to the real tools' schema."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ LINES = (
 
 
 def faults(texts: list[str]) -> list[str]:
-    """What the real tools' schema finds wrong with each document."""
+    """Return the schema errors of each document."""
     if not SCHEMA.exists():
         pytest.skip("the schema of formatted output is absent")
     require_program("crm")  # which brings the library that can check
@@ -50,14 +50,14 @@ def faults(texts: list[str]) -> list[str]:
 
 
 def documents(session: Session, *lines: str) -> list[str]:
-    """What the lines print, typed one after the other on a node."""
+    """Run the lines on a node and return their output."""
     return [session.run("node1", f"{line} --output-as=xml").stdout for line in lines]
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (cluster, FENCING)])
 def test_a_document_is_as_the_schema_has_it(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
-    """But for crmadmin -N, where the real tool does not keep to it itself."""
+    """crmadmin -N is exempt, because the real tool violates the schema too."""
     found = faults(documents(make(), *lines))
     assert [(line, fault) for line, fault in zip(lines, found, strict=True) if fault] == []
 

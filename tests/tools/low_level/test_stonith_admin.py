@@ -44,7 +44,7 @@ def test_the_past() -> None:
 
 
 def section(screen: str, title: str) -> list[str]:
-    """The lines of one section of crm_mon."""
+    """Return the lines of one section of crm_mon."""
     found = [part for part in screen.split("\n\n") if part.startswith(title)]
     return found[0].splitlines()[1:] if found else []
 

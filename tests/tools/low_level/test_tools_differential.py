@@ -32,7 +32,7 @@ def real(folder: Path, line: str) -> ToolOutcome:
 
 
 def play(sequence: list[str], tmp_path: Path) -> None:
-    """The same commands on the same files, one after the other."""
+    """Run the same commands through both implementations on the same files."""
     for name, text in FILES.items():
         (tmp_path / name).write_text(text, encoding="utf-8")
     ours = SimulatedTools(tmp_path)
@@ -53,7 +53,7 @@ def test_a_sequence_is_the_same(sequence: str, tmp_path: Path) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("seed", generate_seeds(DRAWN))
 def test_a_drawn_sequence_is_the_same(seed: int, tmp_path: Path) -> None:
-    """`HASIM_EXAMPLES=500` draws that many."""
+    """`HASIM_EXAMPLES` sets the number of sequences."""
     play(draw(seed), tmp_path)
 
 

@@ -1,6 +1,6 @@
-"""Where the real tools of 2.1.5 crash, contradict themselves or look at the host, and hasim does not follow.
+"""Known cases in which the 2.1.5 tools crash, are inconsistent or depend on the host, and hasim deviates.
 
-Every difference is a rule with a name; what it covers is still run, but only what it leaves is compared.
+Each is a named rule. Matching commands still run, but the parts that the rule excuses are not compared.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ __all__ = ["DIFFERENCES", "ToolDifference", "ToolOutcome", "accepted"]
 
 @dataclass(frozen=True, slots=True)
 class ToolOutcome:
-    """What a command did: exit status, what it wrote, and the CIB after it."""
+    """The exit status and output of a command, and the resulting CIB."""
 
     status: int
     out: str
@@ -22,13 +22,13 @@ class ToolOutcome:
     cib: object
 
     def differing(self, other: ToolOutcome) -> set[str]:
-        """The parts in which two outcomes are not the same."""
+        """Return the parts in which two outcomes are not the same."""
         return {part for part in ("status", "out", "err", "cib") if getattr(self, part) != getattr(other, part)}
 
 
 @dataclass(frozen=True, slots=True)
 class ToolDifference:
-    """A rule: for which commands and outcomes of the real tool it holds, and which parts it excuses."""
+    """A rule that matches commands and real outcomes, and names the parts that it excuses."""
 
     name: str
     holds: Callable[[str, ToolOutcome], bool]
@@ -67,5 +67,5 @@ DIFFERENCES = (
 
 
 def accepted(line: str, real: ToolOutcome) -> set[str]:
-    """The parts of an outcome that a difference excuses."""
+    """Return the parts of an outcome that a difference excuses."""
     return {part for difference in DIFFERENCES if difference.holds(line, real) for part in difference.parts}

@@ -114,7 +114,7 @@ def _operation(resource: str, task: str, interval: int, call: int, rc: int, endi
 
 
 def cib() -> str:
-    """The CIB that every sequence begins with: nothing but standing facts, no time of day."""
+    """Return the initial CIB of every sequence, which has no timestamps."""
     histories = {
         "vip": _operation("vip", "start", 0, 10, 0, "vip_last_0") + _operation("vip", "monitor", 10000, 11, 0),
         "fs": _operation("fs", "start", 0, 12, 0, "fs_last_0"),
@@ -129,7 +129,7 @@ def cib() -> str:
 
 
 def other_cib() -> str:
-    """A CIB that differs from the first in every way in which two can: for crm_diff."""
+    """Return a CIB that differs from the initial one in every possible way, for crm_diff."""
     changes = {
         'value="192.168.0.203"': 'value="192.168.0.204"',
         '<rsc_location id="loc-vip" rsc="vip" node="node1" score="100"/>': "",
@@ -155,6 +155,6 @@ PATCH = """\
 
 
 def sequences() -> list[str]:
-    """All sequences, without comments."""
+    """Return all sequences, without comments."""
     lines = Path(__file__).with_suffix(".txt").read_text(encoding="utf-8").splitlines()
     return [line for line in lines if line and not line.startswith("#")]

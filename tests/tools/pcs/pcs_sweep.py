@@ -22,7 +22,7 @@ _LENGTH = 7
 
 
 def difference(theirs: PcsOutput, mine: PcsOutput) -> str:
-    """In what two answers differ, as a few lines; empty if they do not."""
+    """Describe the difference between two results in a few lines; empty if there is none."""
     one, other = (
         "\n".join([str(each.status), each.out, each.err, write_xml(each.configuration)]) for each in (theirs, mine)
     )
@@ -37,7 +37,7 @@ def difference(theirs: PcsOutput, mine: PcsOutput) -> str:
 
 
 def play(real: RealPcs, path: Path, seed: int) -> str:
-    """Play a sequence on a file: its first difference, or nothing."""
+    """Run a sequence on a file and return its first difference, if any."""
     cib = path.read_text(encoding="utf-8")
     real.path.write_text(cib, encoding="utf-8")
     files = MemoryFiles({"/cib.xml": cib})
@@ -55,7 +55,7 @@ def play(real: RealPcs, path: Path, seed: int) -> str:
 
 
 def main(folder: str, sequences: int = 100, seed: int = 0) -> int:
-    """Play sequences; returns how many differ."""
+    """Run sequences and return how many differ."""
     real = RealPcs(Path(tempfile.mkdtemp()))
     paths, different = sorted(Path(folder).glob("*.xml")), 0
     for number in range(seed, seed + sequences):

@@ -1,4 +1,4 @@
-"""pcs on simulated nodes: what a file cannot show."""
+"""pcs commands that need simulated nodes rather than a CIB file."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def where(session: Session, resource: str) -> str:
 
 
 def test_a_move_that_would_not_happen_changes_nothing(tutorial: Session) -> None:
-    """The stickiness is infinite: pcs tries it on paper and leaves the cluster alone."""
+    """With infinite stickiness, pcs only simulates the move and leaves the cluster unchanged."""
     status, text = run(tutorial, "pcs resource move web node2")
     assert (status, "Unable to move resource 'web' using a location constraint" in text) == (1, True)
     assert "cli-prefer" not in run(tutorial, "cibadmin -Q -o constraints")[1]

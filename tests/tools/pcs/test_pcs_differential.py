@@ -1,4 +1,4 @@
-"""The real pcs and hasim's do and say the same, command by command, on the same file.
+"""The real and the simulated pcs have the same effect and output, command by command.
 
 Help texts are hasim's own and are left out. Both work on `-f cib.xml`, in a folder that also holds a corosync.conf.
 """
@@ -27,7 +27,7 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
 
 
 def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
-    """Play commands on both sides, from the same file on."""
+    """Run commands through both implementations, starting from the same file."""
     real.begin(cib)
     files = MemoryFiles({"/cib.xml": cib})
     for line in lines:

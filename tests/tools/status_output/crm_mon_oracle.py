@@ -1,4 +1,4 @@
-"""The real crm_mon and hasim's on one CIB file, and the ways of showing it that they are compared in."""
+"""Differential testing of crm_mon: the option sets, and their comparison on one CIB file."""
 
 from __future__ import annotations
 
@@ -61,11 +61,11 @@ DIFFERENCES: dict[str, Callable[[str, str], bool]] = {
     # A list of options without other facts before it is left open there, so that all else becomes part of it.
     "options-alone-on-pages": lambda text, line: "html" in line and "-D" in line and "options" in line,
 }
-"""Where hasim knowingly says something else about a CIB, or about one shown in that way."""
+"""Known differences for a CIB, or for a CIB with certain options."""
 
 
 def named(options: str, text: str, turn: int) -> str:
-    """Options with the name of one of the CIB's nodes and resources, with each turn of others."""
+    """Fill in node and resource names from the CIB, choosing different ones on each turn."""
     nodes = re.findall(r'<node [^>]*uname="([^"]+)"', text) or ["nosuch"]
     resources = re.findall(r'<(?:primitive|group|clone|master|bundle) [^>]*?\bid="([^"]+)"', text) or ["nosuch"]
     node, resource = nodes[turn % len(nodes)], resources[turn % len(resources)]
@@ -77,7 +77,7 @@ def _undated(text: str) -> str:
 
 
 def _real(path: Path, line: str) -> tuple[int, str]:
-    """The exit status and the screen of the real one; a signal's negative number where it ends so or hangs."""
+    """Return the real tool's exit status (a negative signal number if it crashes or hangs) and output."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     require_program("crm_mon")
     done = oracle_cache.run(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
@@ -93,10 +93,7 @@ def _ours(path: Path, line: str) -> tuple[int, str]:
 
 
 def screen_difference(path: Path, line: str) -> str:
-    """What differs between the two, line by line; empty for nothing.
-
-    Where the real one crashes, or never comes to an end, there is nothing to compare with.
-    """
+    """Return the differing lines, or nothing if there are none or the real tool crashes or hangs."""
     theirs, ours = _real(path, line), _ours(path, line)
     if (
         ours == theirs

@@ -1,11 +1,7 @@
-"""Screens of clusters that nobody has looked at: crm_mon and `crm configure show`, the real ones beside hasim's.
+"""Compare crm_mon and `crm configure show` with the real programs on generated clusters.
 
-    python -m tests.tools.status_output.output_sweep COUNT [SEED]     # so many CIBs, from that seed on; tells what differs
-    python -m tests.tools.status_output.output_sweep --drawn COUNT  # the same, of the clusters that
-`tests.support.cib_strategies` draws
-
-Each CIB is the project's own, a recorded one or one drawn from a schema, with up to eight changes of its structure
-(`cib_changes`). `crm configure show` is run on it, `crm_mon -1rAf`, and crm_mon in two other ways.
+``python -m tests.tools.status_output.output_sweep COUNT [SEED]`` uses random mutations of known CIBs. With ``--drawn
+COUNT`` it uses the clusters of `tests.support.cib_strategies` instead.
 """
 
 from __future__ import annotations
@@ -34,7 +30,7 @@ __all__ = ["OutputMismatch", "differences"]
 
 @dataclass(frozen=True)
 class OutputMismatch:
-    """Where hasim does not say what the real program says."""
+    """A difference between the simulated and the real output."""
 
     source: str
     seed: int
@@ -66,7 +62,7 @@ def _drawn() -> list[str]:
 
 
 def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
-    """The CIB of that number, and what it is made from."""
+    """Return the CIB for a seed, and its source."""
     chance = random.Random(seed)
     if drawn:
         source, text = "strategies", chance.choice(_drawn())
@@ -80,7 +76,7 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
 
 
 def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[OutputMismatch]:
-    """What differs about the CIB of that number; one that does not conform to its schema is not compared."""
+    """Return the differences for a seed's CIB, unless that violates its schema."""
     source, text = changed_cib(seed, drawn=drawn)
     for found in compare_calls(text, (CrmCall(("configure", "show")),), folder):
         if "does not conform" in found.theirs.stderr:

@@ -136,7 +136,7 @@ def test_recorded_screens_of_2_1_5() -> None:
 
 
 def _without_attributes(text: str) -> list[str]:
-    """The screen without what changes by itself between two recordings of one step."""
+    """Return the screen without what changes by itself between two recordings of one step."""
     text = re.sub(r"last updated .*\)", "", text)
     return _comparable(re.sub(r"Node Attributes:\n(  .*\n)*", "", text))
 

@@ -1,4 +1,4 @@
-"""Every way of showing a cluster: the real crm_mon's screen and hasim's are the same, for all of the project's CIBs."""
+"""The real and the simulated crm_mon print the same for all option sets and all of the project's CIBs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def choose_cibs(way: str) -> list[Path]:
 
 
 def _compare(path: Path, way: str, turn: int) -> str:
-    """What differs, empty for nothing."""
+    """Return what differs, empty for nothing."""
     line = named(way, path.read_text(encoding="utf-8"), turn)
     found = screen_difference(path, line)
     return f"crm_mon {line} on {path.name}\n{found}" if found else ""
@@ -30,7 +30,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 @pytest.mark.differential
 @pytest.mark.parametrize("way", WAYS)
 def test_the_projects_own_clusters(way: str) -> None:
-    """Each way of showing is tried on six clusters of the corpus, another six each."""
+    """Each option set is tried on a different six clusters of the corpus."""
     chosen = choose_cibs(way)
     assert [found for turn, path in enumerate(chosen) if (found := _compare(path, way, turn))] == []
 
@@ -39,7 +39,7 @@ def test_the_projects_own_clusters(way: str) -> None:
 @pytest.mark.unpublished
 @pytest.mark.parametrize("first", generate_seeds(40)[::10])
 def test_changed_clusters(first: int, tmp_path: Path) -> None:
-    """Clusters changed by chance; `python -m tests.tools.status_output.output_sweep` goes on with as many as one likes."""
+    """`python -m tests.tools.status_output.output_sweep` runs more of these random clusters."""
     require_program("crm")
     require_program("crm_mon")
     found = [each for seed in range(first, first + 10) for each in differences(seed, tmp_path)]
@@ -51,7 +51,7 @@ def test_changed_clusters(first: int, tmp_path: Path) -> None:
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("way", WAYS)
 def test_recorded_clusters(way: str) -> None:
-    """Large and strange clusters, for each way another twentieth of them."""
+    """Each option set is tried on a different twentieth of the large and unusual clusters."""
     number = WAYS.index(way)
     chosen = PEERS[number % 20 :: 20]
     assert [found for turn, path in enumerate(chosen, number) if (found := _compare(path, way, turn))] == []

@@ -56,7 +56,7 @@ def _options(arguments: list[str]) -> SimulateOptions:
 
 
 def simulate(*arguments: str) -> str:
-    """What hasim's program prints; it must succeed."""
+    """Return what hasim's program prints; it must succeed."""
     run = run_simulated(["crm_simulate", *arguments])
     assert run.exit == 0, run.stderr
     return run.stdout

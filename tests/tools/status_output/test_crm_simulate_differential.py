@@ -43,7 +43,7 @@ _LOADED = "rsc-id|epoch|num_updates"
 
 
 def cib() -> str:
-    """The CIB of the sequences, with the ids that a cluster gives to fail counts."""
+    """Return the CIB of the sequences, with the ids that a cluster gives to fail counts."""
     text = tool_sequences.cib()
     for short, full in PAIRS.items():
         text = text.replace(f'"{short}"', f'"{full}"')
@@ -51,7 +51,7 @@ def cib() -> str:
 
 
 def content(text: str | None) -> object:
-    """What is in a CIB or a graph: its elements without dates and what each generation keeps for itself.
+    """Return what is in a CIB or a graph: its elements without dates and what each generation keeps for itself.
 
     2.1.5 counts versions, marks failed operations with their resource and node, and counts a fatal failure as one.
     """
@@ -68,7 +68,7 @@ def content(text: str | None) -> object:
 
 
 def synapses(synapse: Element) -> Iterator[object]:
-    """The actions of a synapse with all that is said of them, and the ids of those that it waits for."""
+    """Return the actions of each synapse with their attributes and the ids of their inputs."""
     inputs = sorted(each.id for trigger in synapse.walk() if trigger.tag == "trigger" for each in trigger.children)
     for action in (each for actions in synapse.all("action_set") for each in actions.children):
         below = [(each.tag, *sorted(each.attributes.items())) for each in action.children]
@@ -87,7 +87,7 @@ def ours_in(files: SimulatedTools, path: PurePath) -> str | None:
 
 
 def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
-    """What the real program did with a file, and ours, before it does the same."""
+    """Return what the real program did with a file, and ours, before it does the same."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     require_program("crm_simulate")
     done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
@@ -120,14 +120,14 @@ def document(text: str) -> str:
 
 
 def both(line: str, cib_text: str, folder: Path) -> tuple[tuple[int, str], tuple[int, str]]:
-    """Exit status and document of both programs on a file; the real one's first."""
+    """Return the exit status and document of the real and the simulated program, in that order."""
     done, files = on_file(line, cib_text, folder)
     ours = files.run(line)
     return (done.returncode, document(done.stdout)), (ours.status, document(ours.out))
 
 
 ONLY_SCORES = ("-s", "-U", "-d")
-"""Where scores are told, or (-d) the next word is taken for a node."""
+"""Options that print scores, or (-d) take the next word as a node."""
 
 
 @pytest.mark.differential
@@ -153,7 +153,7 @@ def test_the_document_of_a_case_is_the_same(name: str, tmp_path: Path) -> None:
 
 
 def told(text: str) -> Counter[tuple[str, ...]]:
-    """About which resources and nodes something is told among the scores."""
+    """Return the resources and nodes that appear in the scores."""
     names = ("id", "resource", "node", "comment")
     found = (each for each in parse_xml(text).walk() if each.tag in ("node_weight", "promotion_score", *AMOUNTS))
     return Counter((each.tag, *(each.get(name) or "" for name in names)) for each in found)

@@ -8,7 +8,7 @@ from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.agents import get_agent_name
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.formatter.clauses import format_agent as agent_spec
+from hasim.tools.crmsh.formatter.clauses import format_agent
 from hasim.tools.crmsh.object_index import CibObject
 
 LEVEL = CommandLevel("assist", "several edits of the configuration in one command", needs_cib=True)
@@ -41,9 +41,9 @@ def create_template(shell: CrmShell, arguments: list[str]) -> bool:
         raise CommandError("Cannot template the given primitives")
     first = items[0].element
     name = _make_unused_id(draft, f"template-{(first.get('type') or '').lower()}-")
-    whole = create(draft, ["rsc_template", name, agent_spec(first)])
+    succeeded = create(draft, ["rsc_template", name, format_agent(first)])
     shell.flush_messages(draft.messages)
-    if not whole:
+    if not succeeded:
         raise CommandError("Error creating template")
     for id_ in [item.id for item in items]:
         item = draft.inventory.find_resource(id_)
@@ -54,8 +54,8 @@ def create_template(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _apply_template(primitive: Element, name: str) -> Element:
-    gone: dict[str, str | None] = {"class": None, "provider": None, "type": None}
-    return primitive.with_attributes({**gone, "template": name})
+    removals: dict[str, str | None] = {"class": None, "provider": None, "type": None}
+    return primitive.with_attributes({**removals, "template": name})
 
 
 @LEVEL.command("weak-bond", "[nodes ...]", aliases=("weak_bond",))

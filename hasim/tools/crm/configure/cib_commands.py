@@ -1,4 +1,4 @@
-"""Commands of ``crm configure`` about the whole configuration: its schema, its graph, its simulation."""
+"""``crm configure`` commands for the whole CIB: schema, upgrade, graph and simulation."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
         shell.report_missing_schema(wanted)
         shell.console.error(f"schema {wanted} does not exist")
         return False
-    strange = [item for item in draft.inventory.items if not CibSchema(wanted).has_tag(item.kind.tag)]
-    for item in strange:
+    unsupported = [item for item in draft.inventory.items if not CibSchema(wanted).has_tag(item.kind.tag)]
+    for item in unsupported:
         shell.console.error(f"Element '{item.element.tag}' is not supported by the RNG schema {wanted}")
-    if strange:
+    if unsupported:
         shell.console.error(f"Schema {wanted} conflicts with current configuration")
     else:
         draft.cib = draft.cib.with_root_attributes({"validate-with": wanted})
@@ -102,8 +102,8 @@ def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
         raise CommandError(f"Not found: {name}")
     if item.kind.keyword != "primitive":
         raise CommandError(f"Not a primitive: {name}")
-    whole = expand_template(draft, item.element)
-    if whole is None:
+    expanded = expand_template(draft, item.element)
+    if expanded is None:
         raise CommandError(f"No resource template {item.element.get('template')} for {name}")
     raise Unsupported("crm configure validate-all", "primitive", name)
 
@@ -112,9 +112,9 @@ def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
 def test_resources(shell: CrmShell, arguments: list[str]) -> bool:
     """start and stop resources on nodes by hand, to see whether they work"""
     inventory = shell.require_draft().inventory
-    missing = [each for each in arguments if inventory.find(each) is None]
-    for each in missing:
-        shell.console.error(f"element {each} does not exist")
+    missing = [argument for argument in arguments if inventory.find(argument) is None]
+    for name in missing:
+        shell.console.error(f"element {name} does not exist")
     if missing:
         return False
     if not arguments:

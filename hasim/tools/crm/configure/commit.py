@@ -1,4 +1,4 @@
-"""Committing the edited configuration: its verification, storing it, and the messages about both."""
+"""Verify and commit the draft configuration."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from hasim.tools.low_level.verify_config import verify_configuration
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
 _NO_SUCH = 105
 _OLD_DEFAULT_TIMEOUT = "20s"
-"""The timeout of an operation without one; crmsh of the 1.1 generation compares it with what the agent advises."""
+"""The timeout of an operation without one; crmsh in dialect 1.1 compares it with what the agent recommends."""
 
 
 def commit(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
@@ -39,13 +39,13 @@ def commit(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
 def commit_pending(shell: CrmShell) -> bool:
     """Commit the changes, if there are any, and drop the draft. False if a change could not be stored."""
     draft = shell.open_draft
-    whole = commit(shell, draft) if draft is not None and draft.has_changed else True
+    succeeded = commit(shell, draft) if draft is not None and draft.has_changed else True
     shell.discard_draft()
-    return whole
+    return succeeded
 
 
 def _format_verify_line(line: str, indent: int) -> str:
-    """A line of crm_verify as crm prints it: of a schema error the element, the last digit of the line, the message."""
+    """Shorten a line of crm_verify as crm does; schema errors keep only the last digit of the line number."""
     match = _FAULT.match(line)
     return f"{' ' * indent}{match[2]} ({match[1]}): {match[3]}" if match else line
 
@@ -70,7 +70,7 @@ def verify(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
 
 
 def store(shell: CrmShell, draft: DraftCib) -> bool:
-    """Store the changes of the draft in the CIB, and read the draft anew from the result. False if that failed.
+    """Store the changes of the draft in the CIB, and reload the draft from the result. False if that failed.
 
     Like the real crm it applies only the difference, so changes that others have made since the edit began are kept.
     """
@@ -97,7 +97,7 @@ def store(shell: CrmShell, draft: DraftCib) -> bool:
 
 
 def _merge_draft(shell: CrmShell, draft: DraftCib, current: Cib) -> Element:
-    """The current configuration with the changes of the draft. Raises PatchError if they cannot be applied to it."""
+    """Apply the draft's changes to the current configuration. Raises PatchError on a conflict."""
     if shell.read is None or shell.read.configuration == current.configuration:
         return draft.cib.configuration
     changes = create_patchset(shell.read.configuration, draft.cib.configuration)

@@ -1,4 +1,4 @@
-"""The work of ``crm configure default-timeouts``: operations get the timeouts that the agent's meta-data advises."""
+"""``crm configure default-timeouts``: set operation timeouts to those that the agent's metadata recommends."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hasim.tools.crmsh.validation import expand_template
 
 
 def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:
-    """Set the advised timeouts of a primitive; missing operations such as start and stop are added."""
+    """Set the recommended timeouts of a primitive; missing operations such as start and stop are added."""
     item = draft.inventory.find_resource(id_)
     if item is None:
         messages.error(f"object {id_} does not exist")
@@ -21,25 +21,27 @@ def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) ->
     if item.kind.keyword != "primitive":
         messages.warning(f"element {id_} is not a primitive")
         return False
-    whole = expand_template(draft, item.element)
-    if whole is None:
+    expanded = expand_template(draft, item.element)
+    if expanded is None:
         messages.warning(f"template for {id_} not defined")
         return False
-    name = get_agent_name(whole)
+    name = get_agent_name(expanded)
     known = get_agent(name)
     if known is None:
         messages.error(f"{name}: got no meta-data, does this RA exist?")
         messages.error(f"{name}: no resource agent found for {id_}")
         return True
     promotable = item.parent is not None and is_promotable(item.parent.element)
-    pairs = (each for each in whole.walk() if each.tag == "nvpair" and each.get("name") == "allow-migrate")
-    migrates = any(each.get("value") == "true" for each in pairs)
+    pairs = (
+        element for element in expanded.walk() if element.tag == "nvpair" and element.get("name") == "allow-migrate"
+    )
+    migrates = any(pair.get("value") == "true" for pair in pairs)
     implied = ["start", "stop"]
     implied += [*(("migrate_to", "migrate_from") if migrates else ()), *(("promote", "demote") if promotable else ())]
     changed = _apply_timeouts(item.element, known, [*implied, "monitor"])
-    present = [op.get("name") for each in changed.all("operations") for op in each.all("op")]
+    present = [op.get("name") for block in changed.all("operations") for op in block.all("op")]
     used = draft.inventory.copy_ids()
-    for action in (each for each in implied if each not in present):
+    for action in (action for action in implied if action not in present):
         advised = known.get_advised(action, "timeout")
         if advised:
             operation = Element("op", {"name": action, "timeout": advised, "interval": "0"})

@@ -34,13 +34,15 @@ def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
     else:
         index = words.index(neighbour, 2)
         words.insert(index if before else index + 1, resource)
-    whole = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
+    succeeded = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 def _format_arguments(word: str) -> str:
-    return "'" + word.replace("'", "'\\''") + "'" if not word or any(each in word for each in " \"'\\") else word
+    return (
+        "'" + word.replace("'", "'\\''") + "'" if not word or any(character in word for character in " \"'\\") else word
+    )
 
 
 def _find_group_position(
@@ -77,32 +79,32 @@ def set_value(shell: CrmShell, arguments: list[str]) -> bool:
     item = draft.inventory.find(parts[0])
     if item is None:
         raise CommandError(f"Object {parts[0]} not found")
-    found, name = _find_value_owner(item, parts, path)
+    owner, name = _find_value_owner(item, parts, path)
     changes = {"value": value} if len(parts) == 2 else {name: value}
-    draft.cib = draft.cib.edit(found, found.with_attributes(changes))
+    draft.cib = draft.cib.edit(owner, owner.with_attributes(changes))
     draft.touch(item)
     return True
 
 
 def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Element, str]:
-    inner = [each for each in item.element.walk() if each is not item.element]
+    inner = [element for element in item.element.walk() if element is not item.element]
     name = parts[-1]
     if len(parts) == 2:
-        pairs = [each for each in inner if each.tag == "nvpair" and each.get("name") == name]
+        pairs = [child for child in inner if child.tag == "nvpair" and child.get("name") == name]
         if not pairs:
             raise CommandError(f"Attribute not found: {path}")
         if len(pairs) != 1:
             raise CommandError(f"Expected 1 attribute named {name}, found {len(pairs)}")
         return pairs[0], name
-    operations = [each for each in inner if each.tag == "op"]
+    operations = [child for child in inner if child.tag == "op"]
     if len(parts) == 3:
-        named = [each for each in operations if each.get("name") == parts[1]]
+        named = [operation for operation in operations if operation.get("name") == parts[1]]
         if not named:
             raise CommandError(f'Operation "{parts[1]}" not found for resource {parts[0]}')
         if len(named) > 1:
             raise CommandError(f"Should specify interval of {parts[1]}")
         return named[0], name
-    exact = [each for each in operations if each.id == "-".join(parts[:3])]
+    exact = [operation for operation in operations if operation.id == "-".join(parts[:3])]
     if not exact:
         raise CommandError(f'Operation "{parts[1]}" interval "{parts[2]}" not found for resource {parts[0]}')
     return exact[0], name
@@ -113,7 +115,7 @@ def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
     """give the operations of primitives the timeouts that their agents advise"""
     draft = shell.require_draft()
     messages = DiagnosticList()
-    results = [set_default_timeouts(draft, each, messages) for each in arguments]
+    results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
     shell.console.write_messages(messages)
     return all(results)
 
@@ -123,20 +125,20 @@ def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
     """pass statements through a program and take what comes out: filter PROGRAM [ID...]"""
     program, *chosen = arguments
     draft = shell.require_draft()
-    text, whole = selection.format_selection(shell, draft, chosen, ())
-    if not whole:
+    text, succeeded = selection.format_selection(shell, draft, chosen, ())
+    if not succeeded:
         return False
     words = [word.text for word in tokenize(program)]
-    found = lookup(words[0]) if words else None
-    if found is None or (chosen and chosen[0] == "xml"):
+    executable = lookup(words[0]) if words else None
+    if executable is None or (chosen and chosen[0] == "xml"):
         raise Unsupported(f"crm configure filter {program}")
     items = selection.select_objects(draft.inventory, chosen, draft)
     context, out, err = shell.context.capture_output()
     context.stdin = text + "\n"
-    code = found(context, words[1:])
+    code = executable(context, words[1:])
     shell.context.err("".join(err))
     if code != 0:
         return False
-    whole = replace_objects(draft, items, "".join(out))
+    succeeded = replace_objects(draft, items, "".join(out))
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded

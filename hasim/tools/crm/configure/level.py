@@ -77,9 +77,9 @@ def _create(shell: CrmShell, keyword: str, arguments: list[str]) -> bool:
         return False
     if arguments and arguments[0].startswith("id="):
         arguments = [arguments[0][3:], *arguments[1:]]
-    whole = create(draft, [keyword, *arguments])
+    succeeded = create(draft, [keyword, *arguments])
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 for _keyword, _help in _OBJECTS.items():
@@ -98,12 +98,12 @@ def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
 @LEVEL.command("show", "[args ...]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
     """show the configuration, or objects: ids, type:KIND, tag:TAG, related:ID, changed; `xml` first for XML"""
-    hidden = tuple(each[len("obscure:") :] for each in arguments if each.startswith("obscure:")) or _HIDDEN
-    words = [each for each in arguments if not each.startswith("obscure:")]
-    text, whole = selection.format_selection(shell, shell.require_draft(), words, hidden)
+    hidden = tuple(argument[len("obscure:") :] for argument in arguments if argument.startswith("obscure:")) or _HIDDEN
+    words = [argument for argument in arguments if not argument.startswith("obscure:")]
+    text, succeeded = selection.format_selection(shell, shell.require_draft(), words, hidden)
     if text:
         shell.console.out(text)
-    return whole
+    return succeeded
 
 
 @LEVEL.command("save", "[args ...]")
@@ -111,8 +111,8 @@ def save(shell: CrmShell, arguments: list[str]) -> bool:
     """save the configuration, or objects, to a file: save [xml] [ID...] FILE"""
     if not arguments:
         raise CommandError("Expected 1 argument (0 given)")
-    text, whole = selection.format_selection(shell, shell.require_draft(), arguments[:-1], ())
-    if not whole:
+    text, succeeded = selection.format_selection(shell, shell.require_draft(), arguments[:-1], ())
+    if not succeeded:
         return False
     if arguments[-1] == "-":
         shell.console.out(text)
@@ -143,28 +143,28 @@ def load_file(shell: CrmShell, arguments: list[str]) -> bool:
             shell.flush_messages(draft.messages)
         shell.console.error(f"could not open {name}: [Errno 2] No such file or directory: '{name}'")
         return False
-    whole = load(draft, text, method, xml=xml)
+    succeeded = load(draft, text, method, xml=xml)
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 @LEVEL.command("delete", "[args ...]", aliases=("rm",))
 def delete_objects(shell: CrmShell, arguments: list[str]) -> bool:
     """delete objects: delete [-f|--force] ID..."""
     draft = shell.require_draft()
-    ids = [each for each in arguments if each not in ("-f", "--force")]
+    ids = [argument for argument in arguments if argument not in ("-f", "--force")]
     if len(ids) != len(arguments) or shell.preferences.force:
-        running = [each for each in ids if shell.is_running(each)]
+        running = [resource_id for resource_id in ids if shell.is_running(resource_id)]
         if running:
             _stop(shell, draft, running)
             draft = shell.require_draft()
-    whole = delete(draft, ids, force=shell.preferences.force)
+    succeeded = delete(draft, ids, force=shell.preferences.force)
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 def _stop(shell: CrmShell, draft: DraftCib, ids: list[str]) -> None:
-    stopped = all(set_resource_meta(shell, draft, each, "target-role", "Stopped") for each in ids)
+    stopped = all(set_resource_meta(shell, draft, resource_id, "target-role", "Stopped") for resource_id in ids)
     if not stopped or not store(shell, draft):
         raise CommandError(f"Failed to stop one or more running resources: {', '.join(ids)}")
     shell.wait_for_idle()
@@ -174,9 +174,9 @@ def _stop(shell: CrmShell, draft: DraftCib, ids: list[str]) -> None:
 def rename_object(shell: CrmShell, arguments: list[str]) -> bool:
     """rename an object"""
     draft = shell.require_draft()
-    whole = rename(draft, arguments[0], arguments[1], live=shell.context.cluster.live)
+    succeeded = rename(draft, arguments[0], arguments[1], live=shell.context.cluster.live)
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 @LEVEL.command("erase", "[nodes]")
@@ -184,21 +184,21 @@ def erase_all(shell: CrmShell, arguments: list[str]) -> bool:
     """delete everything but the nodes, or the nodes"""
     draft = shell.require_draft()
     if not arguments:
-        whole = erase(draft, force=shell.preferences.force)
+        succeeded = erase(draft, force=shell.preferences.force)
     elif arguments[0] != "nodes":
         raise CommandError(f"Expected 'nodes' (found '{arguments[0]}')")
     else:
         erase_nodes(draft)
-        whole = True
+        succeeded = True
     shell.flush_messages(draft.messages)
-    return whole
+    return succeeded
 
 
 @LEVEL.command("get_property", "[args ...]", aliases=("get-property",))
 def get_property(shell: CrmShell, arguments: list[str]) -> bool:
     """tell the value of properties, as it is or as -t|--true"""
-    truth = any(each in ("-t", "--true") for each in arguments)
-    names = [each for each in arguments if each not in ("-t", "--true")]
+    truth = any(argument in ("-t", "--true") for argument in arguments)
+    names = [argument for argument in arguments if argument not in ("-t", "--true")]
     inventory = shell.require_draft().inventory
     for name in names:
         value = inventory.get_property(name)
@@ -226,9 +226,9 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 @LEVEL.command("commit", "[arg0] [arg1]", waits=True)
 def commit(shell: CrmShell, arguments: list[str]) -> bool:
     """store what was changed: commit [force] [replace]"""
-    for each in arguments:
-        if each not in ("force", "replace"):
-            shell.console.error(f"syntax parsing 'configure.commit {each}'")
+    for argument in arguments:
+        if argument not in ("force", "replace"):
+            shell.console.error(f"syntax parsing 'configure.commit {argument}'")
             return False
     return commit_draft(shell, shell.require_draft(), force="force" in arguments)
 

@@ -21,7 +21,7 @@ def set_meta(shell: CrmShell, resources: Iterable[str], name: str, value: str) -
     editing = draft.has_changed
     if editing:
         shell.console.info(f"{shell.qualified_name}: Currently editing the CIB, changes will not be committed")
-    if not all(set_resource_meta(shell, draft, each, name, value) for each in resources):
+    if not all(set_resource_meta(shell, draft, resource, name, value) for resource in resources):
         shell.discard_draft()
         return False
     if editing:
@@ -52,7 +52,7 @@ def set_resource_meta(shell: CrmShell, draft: DraftCib, pattern: str, name: str,
 
 
 def _clear_member_overrides(shell: CrmShell, target: Element, name: str) -> Element:
-    """A group (also in a clone) without this meta-attribute in its members, for those members where crm may remove it.
+    """Remove a meta-attribute from the members of a group (possibly cloned), where the user confirms it.
 
     The value of a member overrides the group's. crm asks for each member; without a terminal the answer is no, unless
     --force is given.
@@ -68,7 +68,7 @@ def _clear_member_overrides(shell: CrmShell, target: Element, name: str) -> Elem
 
 
 def _clear_override(shell: CrmShell, member: Element, name: str) -> Element:
-    pairs = (pair for each in member.all("meta_attributes") for pair in each.all("nvpair"))
+    pairs = (pair for nvset in member.all("meta_attributes") for pair in nvset.all("nvpair"))
     if member.tag not in CHILD_TAGS or all(pair.get("name") != name for pair in pairs):
         return member
     agreed = shell.confirm(f"Do you want to override '{name}' for child resource {member.id}?")
@@ -81,8 +81,8 @@ def _select_resources(draft: DraftCib, pattern: str) -> list[CibObject]:
         flat: list[CibObject] = []
         for item in items:
             if item.kind.keyword == "tag":
-                found = (draft.inventory.find(each.id) for each in item.element.all("obj_ref"))
-                flat += [each for each in found if each is not None]
+                matches = (draft.inventory.find(reference.id) for reference in item.element.all("obj_ref"))
+                flat += [match for match in matches if match is not None]
             else:
                 flat.append(item)
         items = flat
@@ -97,13 +97,13 @@ def _set_meta_attribute(draft: DraftCib, target: Element, name: str, value: str)
         target = target.with_children(children)
     target = _remove_empty_sets(target)
     sets = target.all("meta_attributes")
-    if any(pair.get("name") == name for each in sets for pair in each.all("nvpair")):
-        return _update_sets(target, lambda each: _set_value(each, name, value))
+    if any(pair.get("name") == name for nvset in sets for pair in nvset.all("nvpair")):
+        return _update_sets(target, lambda nvset: _set_value(nvset, name, value))
     used = draft.inventory.copy_ids()
     if not sets:
         fresh = Element("meta_attributes", {"id": make_id(Element("meta_attributes"), target.id, used)})
         target = target.with_child(fresh)
-    return _update_sets(target, lambda each: _set_pair(each, name, value, used))
+    return _update_sets(target, lambda nvset: _set_pair(nvset, name, value, used))
 
 
 def _update_sets(target: Element, change: Callable[[Element], Element]) -> Element:

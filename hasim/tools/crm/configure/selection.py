@@ -19,24 +19,24 @@ class UnknownObjectError(Exception):
 
 
 def format_selection(shell: CrmShell, draft: DraftCib, words: list[str], hidden: tuple[str, ...]) -> tuple[str, bool]:
-    """The selected objects as statements, or as XML if the first word is ``xml``; and False if an object is unknown."""
+    """Format the selection as statements, or as XML after ``xml``; the flag is False if an object is unknown."""
     xml = bool(words) and words[0] == "xml"
     presenter = shell.make_formatter(draft)
-    whole = True
+    succeeded = True
     try:
         chosen = select_objects(presenter.inventory, words[1:] if xml else words, draft)
     except UnknownObjectError as unknown:
         shell.console.error(f"object {unknown} does not exist")
-        chosen, whole = [], False
+        chosen, succeeded = [], False
     if xml:
         root = build_partial_cib(draft, chosen, hidden)
-        return '<?xml version="1.0" ?>\n' + serialize_document(root), whole
+        return '<?xml version="1.0" ?>\n' + serialize_document(root), succeeded
     presenter.hidden = hidden
-    return presenter.format_objects(chosen), whole
+    return presenter.format_objects(chosen), succeeded
 
 
 def select_objects(inventory: ObjectIndex, words: list[str], draft: DraftCib) -> list[CibObject]:
-    """The objects that the words select, all if there are no words. Raises Unknown for an unknown name."""
+    """Select objects by the arguments, or all if there are none. Raises UnknownObjectError."""
     if not words:
         return list(inventory.items)
     chosen: list[CibObject] = []
@@ -62,8 +62,8 @@ def _find_matching(inventory: ObjectIndex, word: str, draft: DraftCib) -> list[C
         return inventory.select(name)
     if word.startswith("tag:"):
         tags = [item for item in inventory.select("tag") if item.id == name]
-        found = (inventory.find_resource(each.id) for tag in tags for each in tag.element.all("obj_ref"))
-        return [item for item in found if item is not None]
+        matches = (inventory.find_resource(reference.id) for tag in tags for reference in tag.element.all("obj_ref"))
+        return [item for item in matches if item is not None]
     if word.startswith("related:"):
         return _find_related(inventory, name)
     found_items = inventory.find_matching(word)
@@ -73,34 +73,38 @@ def _find_matching(inventory: ObjectIndex, word: str, draft: DraftCib) -> list[C
 
 
 def _find_related(inventory: ObjectIndex, name: str) -> list[CibObject]:
-    found = inventory.find_matching(name)
+    matches = inventory.find_matching(name)
     item = inventory.find(name)
     if item is not None and item.element.tag in RESOURCE_TAGS:
-        found += [each for each in inventory.items if each not in found and _is_related(each, name)]
+        matches += [item for item in inventory.items if item not in matches and _is_related(item, name)]
     parts = name.split(":")
     names = ("class", "provider", "type")[-len(parts) :] if len(parts) != 2 else ("class", "type")
     if name and len(parts) <= 3:
         wanted = dict(zip(names, parts, strict=True))
-        found += [
-            each
-            for each in inventory.items
-            if each not in found and all(each.element.get(key) == value for key, value in wanted.items())
+        matches += [
+            item
+            for item in inventory.items
+            if item not in matches and all(item.element.get(key) == value for key, value in wanted.items())
         ]
-    return found
+    return matches
 
 
 def _is_related(item: CibObject, resource: str) -> bool:
     element = item.element
     if element.tag == "tag":
-        return any(each.id == resource for each in element.all("obj_ref"))
+        return any(reference.id == resource for reference in element.all("obj_ref"))
     if element.tag in CONTAINER_TAGS:
         inner = ("primitive", "group", "clone", "master")
-        return any(each.tag in inner and each.id == resource for each in element.walk() if each is not element)
+        return any(
+            descendant.tag in inner and descendant.id == resource
+            for descendant in element.walk()
+            if descendant is not element
+        )
     return references.refers_to(element, resource)
 
 
 def build_partial_cib(draft: DraftCib, chosen: list[CibObject], hidden: tuple[str, ...]) -> Element:
-    """A CIB with only the chosen objects and no status; for a member of a container, the whole container is taken."""
+    """Build a CIB without status that has only the selected objects and their containers."""
     sections = {name: Element(name) for name in _REQUIRED_SECTIONS}
     for item in dict.fromkeys(item.top for item in draft.list_objects(chosen)):
         name = item.kind.section

@@ -102,10 +102,10 @@ class EventIndex:
     by_kind: Mapping[str, Sequence[LogLine]] = field(default_factory=dict)
 
     def select(self, kind: str, names: Iterable[str] = ()) -> list[LogLine]:
-        """The events of a kind, sorted by time; if `names` are given, only those of these resources or nodes."""
+        """Return the events of a kind, sorted by time; if `names` are given, only those of these resources or nodes."""
         patterns = self.compile_patterns(kind, list(names)) if names else None
-        found = self.by_kind.get(kind, ())
-        return [line for line in found if patterns is None or any(each.search(line.text) for each in patterns)]
+        lines = self.by_kind.get(kind, ())
+        return [line for line in lines if patterns is None or any(regex.search(line.text) for regex in patterns)]
 
     @property
     def all(self) -> list[LogLine]:
@@ -118,33 +118,33 @@ class EventIndex:
         return sorted((line for lines in self.lines.values() for line in lines), key=lambda line: line.time)
 
     def compile_patterns(self, kind: str, names: Sequence[str]) -> list[re.Pattern[str]]:
-        """The compiled patterns of a kind of event, with `names` filled in."""
+        """Return the compiled patterns of a kind of event, with `names` filled in."""
         words = _DAEMONS[self.dialect]
         group = f"({'|'.join(names)})" if names else ""
-        found = [text for texts in _KINDS[kind][: self.detail + 1] for text in texts]
+        templates = [text for texts in _KINDS[kind][: self.detail + 1] for text in texts]
         for role, daemon in words.items():
-            found = [text.replace(role.upper(), daemon) for text in found]
-        return [re.compile(text.replace("NAME", group).replace(".*.*", ".*")) for text in found]
+            templates = [text.replace(role.upper(), daemon) for text in templates]
+        return [re.compile(text.replace("NAME", group).replace(".*.*", ".*")) for text in templates]
 
     @cached_property
     def primitives(self) -> list[str]:
         """The ids of all primitives."""
-        return [each.id for each in self.cib.resources.walk() if each.tag == "primitive"]
+        return [element.id for element in self.cib.resources.walk() if element.tag == "primitive"]
 
     @cached_property
     def nodes(self) -> list[str]:
         """The names of all nodes."""
-        return [each.get("uname") or each.id for each in self.cib.nodes.all("node")]
+        return [node.get("uname") or node.id for node in self.cib.nodes.all("node")]
 
     def list_members(self, *tags: str) -> dict[str, list[str]]:
-        """The top-level resources with one of these tags, each with the ids of its primitives."""
-        found = {each.id: each for each in self.cib.resources.all(*tags)}
-        return {name: [c.id for c in each.walk() if c.tag == "primitive"] for name, each in found.items()}
+        """Return the top-level resources with one of these tags, each with the ids of its primitives."""
+        resources = {resource.id: resource for resource in self.cib.resources.all(*tags)}
+        return {name: [c.id for c in resource.walk() if c.tag == "primitive"] for name, resource in resources.items()}
 
     def expand_names(self, names: Iterable[str]) -> list[str]:
-        """The names, with groups and clones replaced by their primitives."""
+        """Return the names, with groups and clones replaced by their primitives."""
         known = self.list_members("group", "clone", "master")
-        return [each for name in names for each in known.get(name, [name])]
+        return [member for name in names for member in known.get(name, [name])]
 
 
 def find_events(
@@ -174,24 +174,26 @@ class _LogScanner:
     def run(self) -> EventIndex:
         for lines in self.events.lines.values():
             self._read_node(lines)
-        ordered = sorted(self.transitions.values(), key=lambda each: each.start)
+        ordered = sorted(self.transitions.values(), key=lambda transition: transition.start)
         pairs = zip([None, *ordered], ordered, strict=False)
-        ordered = [each for before, each in pairs if before is None or not self._is_empty(before, each)]
-        by_kind = {kind: sorted(found, key=_get_sort_key) for kind, found in self.found.items()}
+        ordered = [
+            transition for before, transition in pairs if before is None or not self._is_empty(before, transition)
+        ]
+        by_kind = {kind: sorted(lines, key=_get_sort_key) for kind, lines in self.found.items()}
         return replace(self.events, transitions=tuple(ordered), by_kind=by_kind)
 
-    def _is_empty(self, before: LoggedTransition, each: LoggedTransition) -> bool:
-        """Whether a transition ended without any action and was not caused by a change of the configuration."""
-        if each.end is None or each.counts:
+    def _is_empty(self, before: LoggedTransition, transition: LoggedTransition) -> bool:
+        """Return whether a transition ended without any action and was not caused by a change of the configuration."""
+        if transition.end is None or transition.counts:
             return False
-        epochs = [self._read_epoch(one) for one in (before, each)]
+        epochs = [self._read_epoch(neighbour) for neighbour in (before, transition)]
         return None in epochs or epochs[0] == epochs[1]
 
-    def _read_epoch(self, each: LoggedTransition) -> tuple[str, str] | None:
-        known = self.inputs.get(each.dc, ())
-        if each.number >= len(known):
+    def _read_epoch(self, transition: LoggedTransition) -> tuple[str, str] | None:
+        known = self.inputs.get(transition.dc, ())
+        if transition.number >= len(known):
             return None
-        root = known[each.number].root
+        root = known[transition.number].root
         return root.get("admin_epoch") or "0", root.get("epoch") or "0"
 
     def _read_node(self, lines: Sequence[LogLine]) -> None:
@@ -204,9 +206,9 @@ class _LogScanner:
                 continue
             ended = self.end.search(line.text) if current is not None else None
             if ended:
-                whole = self.transitions.get((line.node, int(ended[1])))
-                if whole is not None:
-                    whole.end, whole.counts = line.time, dict(_parse_counts(line.text))
+                finished = self.transitions.get((line.node, int(ended[1])))
+                if finished is not None:
+                    finished.end, finished.counts = line.time, dict(_parse_counts(line.text))
             for tag in self._classify(line):
                 if current is not None:
                     current.tags.add(tag.lower())
@@ -216,9 +218,9 @@ class _LogScanner:
     def _classify(self, line: LogLine) -> Iterator[str]:
         """Add a line to the events of each kind that it matches; yields the texts captured by the patterns."""
         for kind, patterns in self.patterns.items():
-            for match in filter(None, (each.search(line.text) for each in patterns)):
+            for match in filter(None, (regex.search(line.text) for regex in patterns)):
                 self.found.setdefault(kind, []).append(line)
-                yield from (each for each in match.groups() if each)
+                yield from (group for group in match.groups() if group)
 
 
 def _get_sort_key(line: LogLine) -> tuple[int, int]:

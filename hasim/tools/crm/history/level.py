@@ -21,12 +21,12 @@ def _reset_time_span(shell: CrmShell) -> bool:
 
 LEVEL = CommandLevel("history", "what happened: events, logs, transitions", on_leave=_reset_time_span)
 _LAST = 20
-"""The number of transitions that ``show_info`` lists."""
+"""The number of transitions that ``crm history info`` lists."""
 
 
 def _print(shell: CrmShell, lines: list[LogLine]) -> None:
     _, report = get_report(shell)
-    shell.console.page(report.format_lines(each for each in lines if report.is_in_span(each)))
+    shell.console.page(report.format_lines(line for line in lines if report.is_in_span(line)))
 
 
 # -- what to look at -----------------------------------------------------------------------------------------------
@@ -47,10 +47,10 @@ def set_limit(shell: CrmShell, arguments: list[str]) -> bool:
     context, report = get_report(shell)
     times = []
     for text in arguments:
-        found = parse_timespec(text, context.now, context.stage.timezone) if text else None
-        if text and found is None:
+        parsed = parse_timespec(text, context.now, context.stage.timezone) if text else None
+        if text and parsed is None:
             raise Unsupported(f"crm history limit with the time '{text}'")
-        times.append(found)
+        times.append(parsed)
     since, until = (*times, None, None)[:2]
     if since is not None and until is not None and since == until:
         shell.console.error(f"{' - '.join(arguments)}: To and from dates cannot be the same")
@@ -112,7 +112,7 @@ def show_info(shell: CrmShell, arguments: list[str]) -> None:
     report, events = collect_events(shell)
     context, _ = get_report(shell)
     shown = report.list_transitions(events)
-    names = [f"{each.number}{'*' if each.tags else ''}" for each in shown[-_LAST:]]
+    names = [f"{transition.number}{'*' if transition.tags else ''}" for transition in shown[-_LAST:]]
     until = report.until if report.until is not None else find_period_end(events)
     created = context.format_ctime(context.now).split()
     rows = {
@@ -155,7 +155,7 @@ def show_log(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
-    """Stands in for commands that are not modelled; never called."""
+    """Serve as a placeholder for unsupported commands; never called."""
 
 
 for _name, _usage, _help in (

@@ -49,26 +49,26 @@ class HistoryReport:
         self.since, self.until = now - _HOUR, None
 
     def is_in_span(self, line: LogLine) -> bool:
-        """Whether a line is within the time span."""
+        """Return whether a line is within the time span."""
         return self.since <= line.time and (self.until is None or line.time <= self.until)
 
     def list_transitions(self, events: EventIndex) -> list[LoggedTransition]:
-        """The transitions that overlap the time span."""
+        """Return the transitions that overlap the time span."""
         return [
-            each
-            for each in events.transitions
-            if not (each.end is not None and each.end < self.since)
-            and not (self.until is not None and each.start > self.until)
+            transition
+            for transition in events.transitions
+            if not (transition.end is not None and transition.end < self.since)
+            and not (self.until is not None and transition.start > self.until)
         ]
 
     def format_lines(self, lines: Iterable[LogLine]) -> str:
-        """The text of the lines, without those that match an excluded pattern."""
-        patterns = [re.compile(each) for each in self.excluded]
-        return "\n".join(line.text for line in lines if not any(each.search(line.text) for each in patterns))
+        """Return the text of the lines, without those that match an excluded pattern."""
+        patterns = [re.compile(pattern) for pattern in self.excluded]
+        return "\n".join(line.text for line in lines if not any(regex.search(line.text) for regex in patterns))
 
 
 def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryReport]:
-    """The node's context and the report of this run of crm, whose events may not have been collected yet."""
+    """Return the node's context and the report of this run of crm, whose events may not have been collected yet."""
     context = shell.get_live_context()
     if not isinstance(context, NodeContext):
         raise Unsupported("crm history of a file: it is about the logs of running nodes")
@@ -78,7 +78,7 @@ def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryReport]:
 
 
 def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryReport, EventIndex]:
-    """The report and its events, collected from all reachable nodes on first use, or `again`."""
+    """Return the report and its events, collected from all reachable nodes on first use, or `again`."""
     context, report = get_report(shell)
     if report.events is None or again:
         shell.console.info("Retrieving information from cluster nodes, please wait...")
@@ -90,7 +90,7 @@ def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryRepo
 
 
 def _list_readable_nodes(context: NodeContext, report: HistoryReport) -> list[str]:
-    """The names of the nodes whose logs can be read: those that are on and reachable."""
+    """Return the names of the nodes whose logs can be read: those that are on and reachable."""
     network = context.stage.network
     machines = context.stage.machines
     return [
@@ -101,7 +101,7 @@ def _list_readable_nodes(context: NodeContext, report: HistoryReport) -> list[st
 
 
 def _read_log(context: NodeContext, name: str) -> Iterator[LogLine]:
-    """The lines of a node's log: of the syslog for Pacemaker 1.1, else of the journal with ISO 8601 dates."""
+    """Yield the lines of a node's log: of the syslog for Pacemaker 1.1, else of the journal with ISO 8601 dates."""
     machine, zone = context.stage.machines[name], context.stage.timezone
     old = context.dialect.has_rsyslog
     if old and not machine.files.exists(MESSAGES):
@@ -119,13 +119,13 @@ def _read_log(context: NodeContext, name: str) -> Iterator[LogLine]:
 
 
 def _get_utc_offset_error(moment: datetime) -> float:
-    """The error of crmsh 4.4.1 in reading times with a UTC offset: they become later by that offset (seconds)."""
+    """Return the UTC offset in seconds that crmsh 4.4.1 wrongly adds when it parses timestamps."""
     distance = moment.utcoffset()
     return distance.total_seconds() if distance is not None else 0.0
 
 
 def find_period_end(events: EventIndex) -> float | None:
-    """The time of the last line of all logs; None if one of the logs is too short for crm to find its last line."""
+    """Return the time of the last log line, or None if a log is too short for crm to find its last line."""
     ends = []
     for lines in events.lines.values():
         if not lines or lines[-1].offset + len(lines[-1].text.encode()) + 1 < _TAIL:
@@ -135,21 +135,21 @@ def find_period_end(events: EventIndex) -> float | None:
 
 
 def read_scheduler_input(shell: CrmShell, transition: LoggedTransition) -> Cib:
-    """The CIB that was the scheduler's input for a transition."""
+    """Return the CIB that was the scheduler's input for a transition."""
     context, _ = get_report(shell)
     return context.stage.stacks[transition.dc].inputs[transition.number]
 
 
 def format_datetime(shell: CrmShell, time: float | None) -> str:
-    """A date and a time of day, for None dashes."""
+    """Format a timestamp as date and time, or None as dashes."""
     return "--/--/-- --:--:--" if time is None else f"{format_date(shell, time)} {format_time(shell, time)}"
 
 
 def format_date(shell: CrmShell, time: float) -> str:
-    """The date of a time."""
+    """Format a timestamp as a date."""
     return f"{datetime.fromtimestamp(time, shell.context.timezone):%Y-%m-%d}"
 
 
 def format_time(shell: CrmShell, time: float | None) -> str:
-    """The time of day, for None dashes."""
+    """Format a timestamp as a time of day, or None as dashes."""
     return "--:--:--" if time is None else f"{datetime.fromtimestamp(time, shell.context.timezone):%H:%M:%S}"

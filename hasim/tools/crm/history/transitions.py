@@ -36,12 +36,12 @@ def show_latest(shell: CrmShell, arguments: list[str]) -> bool:
     """wait until the cluster is idle and show the events of the last transition"""
     if not shell.wait_for_idle():
         return False
-    found = _find_by_index(shell, -1)
-    return found is not None and _show_log(shell, found)
+    transition = _find_by_index(shell, -1)
+    return transition is not None and _show_log(shell, transition)
 
 
-def _get_input_path(each: LoggedTransition) -> str:
-    return f"{FOLDER}/{each.dc}/pengine/{each.name}.bz2"
+def _get_input_path(transition: LoggedTransition) -> str:
+    return f"{FOLDER}/{transition.dc}/pengine/{transition.name}.bz2"
 
 
 def _find_by_index(shell: CrmShell, index: int) -> LoggedTransition | None:
@@ -56,23 +56,23 @@ def _find_by_index(shell: CrmShell, index: int) -> LoggedTransition | None:
 
 
 def _select_transition(shell: CrmShell, word: str) -> LoggedTransition | None:
-    """The transition that a word names: a number, an index back from the last (0, -1, ...), or part of a file name."""
+    """Find a transition by number, by index from the end (0, -1, ...) or by part of its file name."""
     report, events = collect_events(shell)
     known = report.list_transitions(events)
     if "pe-" in word:
-        found = [each for each in known if word in _get_input_path(each)]
+        matches = [transition for transition in known if word in _get_input_path(transition)]
         missing, many = f"{word}: path not found", f"{word}: path ambiguous"
     elif re.fullmatch(r"[-+]?\d+", word) is None:
         return _find_by_index(shell, -1)
     elif int(word) <= 0:
         return _find_by_index(shell, int(word) - 1)
     else:
-        found = [each for each in known if each.number == int(word)]
+        matches = [transition for transition in known if transition.number == int(word)]
         missing, many = f"PE file {int(word)} not found", f"PE file {int(word)} ambiguous"
-    if len(found) != 1:
-        shell.console.error(many if found else missing)
+    if len(matches) != 1:
+        shell.console.error(many if matches else missing)
         return None
-    return found[0]
+    return matches[0]
 
 
 @LEVEL.command("transitions")
@@ -80,9 +80,9 @@ def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
     """list transitions"""
     report, events = collect_events(shell)
     lines = [f"{'Time':<30}  {'Name':<15} {'Node':<15} Tags"]
-    for each in report.list_transitions(events):
-        span = f"{format_datetime(shell, each.start)} - {format_time(shell, each.end)}"
-        lines.append(f"{span}: {each.name:<15} {each.dc:<15} {' '.join(sorted(each.tags))}")
+    for transition in report.list_transitions(events):
+        span = f"{format_datetime(shell, transition.start)} - {format_time(shell, transition.end)}"
+        lines.append(f"{span}: {transition.name:<15} {transition.dc:<15} {' '.join(sorted(transition.tags))}")
     shell.console.page("\n".join(lines))
 
 
@@ -101,25 +101,30 @@ def list_inputs(shell: CrmShell, arguments: list[str]) -> bool:
         if bounds is not None and len(bounds) == 2 and bounds[0] > bounds[1]:
             shell.console.error(f"{bounds}: invalid peinputs range")
             return False
-        chosen = [each for each in known if bounds is None or bounds[0] <= each.number <= bounds[-1]]
+        chosen = [transition for transition in known if bounds is None or bounds[0] <= transition.number <= bounds[-1]]
         lines += [_HEADER, _RULE] if verbose else []
-        lines += [_format_details(shell, each) if verbose else _get_input_path(each) for each in chosen]
+        lines += [
+            _format_details(shell, transition) if verbose else _get_input_path(transition) for transition in chosen
+        ]
     shell.console.page("\n".join(lines))
     return bool(lines)
 
 
 def _parse_range(span: str) -> list[int] | None:
     try:
-        return [int(each) for each in span.split(":")]
+        return [int(bound) for bound in span.split(":")]
     except ValueError:
         return None
 
 
-def _format_details(shell: CrmShell, each: LoggedTransition) -> str:
-    cib = read_scheduler_input(shell, each)
+def _format_details(shell: CrmShell, transition: LoggedTransition) -> str:
+    cib = read_scheduler_input(shell, transition)
     who = [cib.root.get(f"update-{name}") or f"no-{name}" for name in ("client", "user", "origin")]
-    when = f"{format_date(shell, each.start)} {format_time(shell, each.start)} {format_time(shell, each.end)}"
-    return f"{when}  {each.name:<13} {who[0]:<10} {who[1]:<10} {who[2]}   {' '.join(sorted(each.tags))}"
+    when = (
+        f"{format_date(shell, transition.start)} {format_time(shell, transition.start)} "
+        f"{format_time(shell, transition.end)}"
+    )
+    return f"{when}  {transition.name:<13} {who[0]:<10} {who[1]:<10} {who[2]}   {' '.join(sorted(transition.tags))}"
 
 
 @LEVEL.command("transition", "[args ...]")
@@ -130,29 +135,29 @@ def show_transition(shell: CrmShell, arguments: list[str]) -> bool:
     options: list[str] = []
     while verb == "show" and words and re.fullmatch("v+|nograph|scores|actions|utilization", words[-1]):
         options.append(words.pop())
-    found = _select_transition(shell, words.pop(0)) if words else _find_by_index(shell, -1)
+    transition = _select_transition(shell, words.pop(0)) if words else _find_by_index(shell, -1)
     if len(words) > (verb == "save"):
         shell.console.error(f"syntax in transition parsing '{' '.join(arguments)}'")
         return False
-    if found is None:
+    if transition is None:
         return False
     if verb == "showdot" or "actions" in options:
         raise Unsupported(f"crm history transition {verb if verb != 'show' else 'actions'}")
     if verb == "tags":
-        shell.console.out(" ".join(sorted(found.tags)) or "No tags.")
+        shell.console.out(" ".join(sorted(transition.tags)) or "No tags.")
         return True
     if verb == "save":
-        return _save(shell, found, words[0] if words else found.name)
+        return _save(shell, transition, words[0] if words else transition.name)
     if verb == "log":
-        return _show_log(shell, found, whole=True)
-    shell.console.info(f"running ptest with {_get_input_path(found)}")
-    _simulate(shell, read_scheduler_input(shell, found), options)
-    return _show_log(shell, found)
+        return _show_log(shell, transition, full_log=True)
+    shell.console.info(f"running ptest with {_get_input_path(transition)}")
+    _simulate(shell, read_scheduler_input(shell, transition), options)
+    return _show_log(shell, transition)
 
 
-def _save(shell: CrmShell, found: LoggedTransition, name: str) -> bool:
-    shell.console.info(f"transition {_get_input_path(found)} saved to shadow {name}")
-    shell.context.files.write(get_shadow_path(shell.context, name), read_scheduler_input(shell, found).text())
+def _save(shell: CrmShell, transition: LoggedTransition, name: str) -> bool:
+    shell.console.info(f"transition {_get_input_path(transition)} saved to shadow {name}")
+    shell.context.files.write(get_shadow_path(shell.context, name), read_scheduler_input(shell, transition).text())
     return True
 
 
@@ -166,19 +171,19 @@ def _simulate(shell: CrmShell, cib: Cib, options: list[str]) -> None:
     shell.console.page(("".join(err) + "".join(out)).strip())
 
 
-def _show_log(shell: CrmShell, found: LoggedTransition, *, whole: bool = False) -> bool:
-    """Print the events of a transition with a summary, or with `whole` all log lines in its time span."""
+def _show_log(shell: CrmShell, transition: LoggedTransition, *, full_log: bool = False) -> bool:
+    """Print the events of a transition with a summary or, with `full_log`, all log lines in its time span."""
     report, events = collect_events(shell)
-    span = HistoryReport(found.start, found.end, excluded=report.excluded)
-    if not whole:
-        head = f"Transition {found.dc}:{found.name} ({format_time(shell, found.start)} -"
-        if found.end is None:
+    span = HistoryReport(transition.start, transition.end, excluded=report.excluded)
+    if not full_log:
+        head = f"Transition {transition.dc}:{transition.name} ({format_time(shell, transition.start)} -"
+        if transition.end is None:
             shell.console.out(f"{head} [unfinished])")
         else:
-            counts = ", ".join(f"{number} {name}" for name, number in found.counts.items())
-            shell.console.out(f"{head} {format_time(shell, found.end)}):")
-            shell.console.out(f"\ttotal {sum(found.counts.values())} actions: {counts}")
-    lines = events.log if whole else events.all
+            counts = ", ".join(f"{number} {name}" for name, number in transition.counts.items())
+            shell.console.out(f"{head} {format_time(shell, transition.end)}):")
+            shell.console.out(f"\ttotal {sum(transition.counts.values())} actions: {counts}")
+    lines = events.log if full_log else events.all
     shell.console.page(span.format_lines(line for line in lines if span.is_in_span(line)))
     return True
 
@@ -187,10 +192,10 @@ def _show_log(shell: CrmShell, found: LoggedTransition, *, whole: bool = False) 
 
 
 def _read_cib_at(shell: CrmShell, word: str) -> Cib | None:
-    """The CIB of a transition, or for ``live`` the current one; prints an error and returns None if there is none."""
+    """Read the CIB of a transition, or the current one for ``live``. On failure, print an error and return None."""
     if word != "live":
-        found = _select_transition(shell, word)
-        return read_scheduler_input(shell, found) if found is not None else None
+        transition = _select_transition(shell, word)
+        return read_scheduler_input(shell, transition) if transition is not None else None
     try:
         if shell.context.cluster.designated_controller():
             return shell.query_cib()
@@ -216,7 +221,7 @@ def _render(shell: CrmShell, word: str, status: bool, *, broken: bool) -> str | 
 
 
 def _wants_status(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """Whether the arguments ask for the status; prints an error and returns None if nothing can be shown."""
+    """Return whether the arguments ask for the status; prints an error and returns None if nothing can be shown."""
     if len(shell.stack) > 2 and shell.open_draft is not None and shell.open_draft.has_changed:
         shell.console.error("please try again after committing CIB changes")
         return None

@@ -24,7 +24,7 @@ _FORCE = "  To prevent accidental destruction of the cluster, the --force flag i
 
 
 def _validate_name(shell: CrmShell, name: str) -> str:
-    """The name, if it is possible as a file name. Raises CommandError otherwise."""
+    """Return `name` if it is a valid file name, else raise CommandError."""
     if _BAD.search(name):
         shell.console.error(f"{name}: bad filename")
         raise CommandError(f"Bad filename: {name}")
@@ -34,8 +34,8 @@ def _validate_name(shell: CrmShell, name: str) -> str:
 @LEVEL.command("new", "[args ...]")
 def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
     """copy the configuration to a shadow, and use it: new [SHADOW] [withstatus] [force] [empty]"""
-    options = [each for each in arguments if each in _OPTIONS]
-    names = [each for each in arguments if each not in _OPTIONS]
+    options = [argument for argument in arguments if argument in _OPTIONS]
+    names = [argument for argument in arguments if argument not in _OPTIONS]
     if len(names) > 1:
         raise CommandError("Unexpected argument(s): " + " ".join(names))
     name = _validate_name(shell, names[0]) if names else _make_unused_name(shell)
@@ -54,7 +54,7 @@ def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _make_unused_name(shell: CrmShell) -> str:
-    """An unused name for an unnamed shadow configuration. The real crm takes random letters, this one counts."""
+    """Return an unused name for an unnamed shadow configuration. The real crm takes random letters, this one counts."""
     number = 1
     while f"crmsh_{number:08}" in list_shadow_names(shell.context):
         number += 1
@@ -62,7 +62,7 @@ def _make_unused_name(shell: CrmShell) -> str:
 
 
 def _can_create(shell: CrmShell, name: str, *, empty: bool) -> bool:
-    """Whether a shadow may be created without --force: not if it exists; not empty while another one is in use."""
+    """Return whether --force is unnecessary: the shadow is new, and not an empty one while another is in use."""
     problem = ""
     if empty and shell.shadow and shell.shadow != name:
         problem = f"The supplied shadow instance ({name}) is not the same as the active one ({shell.shadow}).\n{_FORCE}"

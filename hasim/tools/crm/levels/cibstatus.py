@@ -31,7 +31,7 @@ _TRUE, _FALSE = ("yes", "true", "on", "1"), ("no", "false", "off", "0")
 
 
 def _get_scratch_status(shell: CrmShell) -> ScratchStatus:
-    """The copy of the CIB, read on first use; a copy of the live CIB is read again as long as it is unchanged."""
+    """Return the scratch status, loading it on first use. An unmodified copy of the live CIB is reloaded."""
     state = shell.what_if
     if not state.origin:
         state.origin = f"shadow:{shell.shadow}" if shell.shadow else "live"
@@ -99,8 +99,8 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
     if arguments and arguments[0] != "changed":
         raise CommandError(f"Expected 'changed', got '{arguments[0]}'")
     if arguments:
-        for name, what in shell.what_if.changes.items():
-            shell.console.out(f"{name} {what}")
+        for name, description in shell.what_if.changes.items():
+            shell.console.out(f"{name} {description}")
         return True
     cib = _get_scratch_status(shell).cib
     if cib is None:
@@ -109,7 +109,7 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
     return True
 
 
-def _inject(shell: CrmShell, name: str, what: str, *options: str) -> bool:
+def _inject(shell: CrmShell, name: str, description: str, *options: str) -> bool:
     state = _get_scratch_status(shell)
     if state.cib is None:
         return False
@@ -118,7 +118,7 @@ def _inject(shell: CrmShell, name: str, what: str, *options: str) -> bool:
     state.cib = Cib.parse(shell.context.files.read(_FILE))
     shell.context.files.remove(_FILE)
     if code == 0:
-        state.changes[name] = what
+        state.changes[name] = description
     return code == 0
 
 
@@ -140,11 +140,13 @@ def set_node_state(shell: CrmShell, arguments: list[str]) -> bool:
     if wanted not in _NODE_STATES:
         shell.console.error(f"unknown state {wanted}")
         return False
-    found = [each for each in cib.status.all("node_state") if each.id == name] if cib is not None else []
-    if not found:
+    states = (
+        [node_state for node_state in cib.status.all("node_state") if node_state.id == name] if cib is not None else []
+    )
+    if not states:
         shell.console.info(f"node {name} created")
         return False
-    return _inject(shell, name, wanted, _NODE_STATES[wanted], found[0].get("uname") or name)
+    return _inject(shell, name, wanted, _NODE_STATES[wanted], states[0].get("uname") or name)
 
 
 @LEVEL.command("ticket", "ticket subcmd")

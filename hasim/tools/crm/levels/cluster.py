@@ -28,8 +28,8 @@ _USAGES = {"copy": "local_file [nodes ...]", "diff": "filename [nodes ...]", "ru
 @LEVEL.command("status")
 def show_status(shell: CrmShell, arguments: list[str]) -> None:
     """show the services and the links"""
-    found = shell.query_cib()
-    names = [each for each in found.crm_config.walk() if each.get("name") == "cluster-name"] if found else []
+    cib = shell.query_cib()
+    names = [element for element in cib.crm_config.walk() if element.get("name") == "cluster-name"] if cib else []
     shell.console.out(f"Name: {names[0].get('value') if names else ''}\n\nServices:")
     for service in ("corosync", "pacemaker"):
         _, active, _ = shell.capture("systemctl", "is-active", service)
@@ -40,7 +40,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _require_local_node(shell: CrmShell, action: str, arguments: list[str]) -> None:
-    if [each for each in arguments if each != shell.context.node]:
+    if [argument for argument in arguments if argument != shell.context.node]:
         raise Unsupported(f"crm cluster {action} on other nodes")
 
 
@@ -72,14 +72,14 @@ def _register_service_command(action: str) -> Function:
             shell.console.info(f"Cluster services already {done} on {node}")
             return True
         if action == "restart":
-            whole = _stop(shell) and _start(shell)
+            succeeded = _stop(shell) and _start(shell)
         elif action in ("start", "stop"):
-            whole = _start(shell) if action == "start" else _stop(shell)
+            succeeded = _start(shell) if action == "start" else _stop(shell)
         else:
-            whole = shell.run_program("systemctl", action, "pacemaker") == 0
-        if whole:
+            succeeded = shell.run_program("systemctl", action, "pacemaker") == 0
+        if succeeded:
             shell.console.info(f"Cluster services {done} on {node}")
-        return whole
+        return succeeded
 
     return run
 
@@ -110,7 +110,7 @@ LEVEL.command("init", "[args ...]")(init)
 
 
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
-    """Stands in for commands that are not modelled; never called."""
+    """Serve as a placeholder for unsupported commands; never called."""
 
 
 for _action, _help in _WAYS.items():

@@ -23,24 +23,29 @@ def show_help(shell: CrmShell, arguments: list[str]) -> None:
     """tell what commands do: help [LEVEL|COMMAND] [COMMAND]"""
     level = shell.level
     for place, word in enumerate(arguments):
-        found = level.find(word, old=True) or shell.stack[0].find(word, old=True)
-        if found is None and (place or len(arguments) > 1):
+        entry = level.find(word, old=True) or shell.stack[0].find(word, old=True)
+        if entry is None and (place or len(arguments) > 1):
             inside = f" in '{level.name}'" if place else ""
             raise CommandError(f"Undocumented topic '{word}'{inside}")
-        if found is None:
+        if entry is None:
             raise CommandError(f"No help found for '{word}'! 'overview' lists all help entries")
-        if isinstance(found, CrmCommand):
-            shell.console.page(format_command_help(level, found))
+        if isinstance(entry, CrmCommand):
+            shell.console.page(format_command_help(level, entry))
             return
-        level = found
+        level = entry
     shell.console.page(format_level_help(level))
 
 
 def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
-    """The help text of a command: its purpose, its usage and its aliases."""
-    what, _, usage = command.help.partition(": ")
-    lines = [what[:1].upper() + what[1:], "", "Usage:", f"    {usage or f'{command.name} {command.usage}'.rstrip()}"]
-    names = [each for each in command.aliases if not each.startswith("-")]
+    """Return the help text of a command: its purpose, its usage and its aliases."""
+    summary, _, usage = command.help.partition(": ")
+    lines = [
+        summary[:1].upper() + summary[1:],
+        "",
+        "Usage:",
+        f"    {usage or f'{command.name} {command.usage}'.rstrip()}",
+    ]
+    names = [alias for alias in command.aliases if not alias.startswith("-")]
     if names:
         lines += ["", f"Also called: {', '.join(names)}"]
     if command.waits:
@@ -51,11 +56,15 @@ def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
 
 
 def format_level_help(level: CommandLevel) -> str:
-    """The help text of a level: the levels below it and its commands."""
+    """Return the help text of a level: the levels below it and its commands."""
     title = level.help or level.name
     lines = [title[:1].upper() + title[1:], ""]
     if level.levels:
-        lines += ["Levels:", *(f"    {each.name:<{_WIDTH}} {each.help}" for each in level.levels.values()), ""]
+        lines += [
+            "Levels:",
+            *(f"    {sublevel.name:<{_WIDTH}} {sublevel.help}" for sublevel in level.levels.values()),
+            "",
+        ]
     lines.append("Commands:")
     for name in sorted(level.commands):
         command = level.commands[name]
@@ -70,7 +79,7 @@ def list_names(shell: CrmShell, arguments: list[str]) -> None:
     width = max([_WIDTH, *map(len, names)]) + 2
     rows = len(names) // _COLUMNS  # as crm has it, names that do not fill a row make the rows longer
     for row in range(rows):
-        shell.console.out("".join(f"{each:<{width}} " for each in names[row::rows]))
+        shell.console.out("".join(f"{name:<{width}} " for name in names[row::rows]))
 
 
 def quit_shell(shell: CrmShell, arguments: list[str]) -> None:
@@ -90,9 +99,9 @@ def change_level(shell: CrmShell, arguments: list[str]) -> bool:
             if not shell.go_up():
                 return False
         elif step not in ("", "."):
-            found = shell.level.find(step, old=shell.context.dialect.has_crmsh_2)
-            if not isinstance(found, CommandLevel):
+            entry = shell.level.find(step, old=shell.context.dialect.has_crmsh_2)
+            if not isinstance(entry, CommandLevel):
                 raise CommandError(f"{step} not found in {shell.level.name}")
-            shell.enter(found)
+            shell.enter(entry)
             shell.stay()
     return True

@@ -68,7 +68,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _show_device_status(shell: CrmShell, kind: str) -> bool:
-    if "device" not in {each.path.split(".")[-1] for each in _read_conf(shell).pieces}:
+    if "device" not in {token.path.split(".")[-1] for token in _read_conf(shell).pieces}:
         shell.console.error("QDevice/QNetd not configured!")
         return False
     raise Unsupported(f"crm corosync status {kind}")
@@ -110,13 +110,13 @@ def add_node(shell: CrmShell, arguments: list[str]) -> None:
     conf = _read_conf(shell)
     address, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
     written = conf.get_all("nodelist.node.ring0_addr") + conf.get_all("nodelist.node.name")
-    for each in filter(None, (address, name)):
-        if each in written:
-            shell.console.warning(f"{each} already in corosync.conf")
+    for candidate in filter(None, (address, name)):
+        if candidate in written:
+            shell.console.warning(f"{candidate} already in corosync.conf")
             return
-    for each in filter(None, (address, name)):
-        if each in _list_members(shell):
-            shell.console.warning(f"{each} already in configuration")
+    for candidate in filter(None, (address, name)):
+        if candidate in _list_members(shell):
+            shell.console.warning(f"{candidate} already in configuration")
             return
     path = "nodelist.node"
     values = {"ring0_addr": address, "nodeid": str(_find_unused_id(conf))} | ({"name": name} if name else {})
@@ -134,7 +134,7 @@ def _list_members(shell: CrmShell) -> list[str]:
 
 
 def _find_unused_id(conf: CorosyncConf) -> int:
-    used = {int(each) for each in conf.get_all("nodelist.node.nodeid") if each.isdecimal()}
+    used = {int(node_id) for node_id in conf.get_all("nodelist.node.nodeid") if node_id.isdecimal()}
     return next(number for number in range(1, len(used) + 2) if number not in used)
 
 

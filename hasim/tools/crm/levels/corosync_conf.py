@@ -56,18 +56,18 @@ def _tokenize(text: str) -> Iterator[ConfToken]:
 
 
 class CorosyncConf:
-    """One corosync.conf as a list of pieces. Raises ConfigurationError if the text cannot be parsed."""
+    """A corosync.conf as a list of tokens. Raises CorosyncConfError if the text cannot be parsed."""
 
     def __init__(self, text: str) -> None:
         self.pieces = list(_tokenize(text))
 
     def get_all(self, path: str) -> list[str]:
-        """All values with a path such as ``totem.token``."""
-        return [each.value for each in self.pieces if each.kind == "value" and each.path == path]
+        """Return all values with a path such as ``totem.token``."""
+        return [token.value for token in self.pieces if token.kind == "value" and token.path == path]
 
     def count(self, path: str) -> int:
-        """The number of sections and values with this path."""
-        return sum(each.path == path for each in self.pieces)
+        """Return the number of sections and values with this path."""
+        return sum(token.path == path for token in self.pieces)
 
     def _find_section_end(self, start: int) -> int:
         depth = 0
@@ -81,14 +81,14 @@ class CorosyncConf:
         return next((index for index in range(start, len(self.pieces)) if self.pieces[index].path == path), -1)
 
     def add(self, path: str, pieces: list[ConfToken]) -> None:
-        """Insert pieces at the end of the first section with this path; does nothing if there is none."""
+        """Insert tokens at the end of the first section with this path, if there is one."""
         start = self._find(path)
         if start >= 0:
             end = self._find_section_end(start)
             self.pieces[end:end] = pieces
 
     def set(self, path: str, value: str) -> None:
-        """Change a value, or add it to its section. Raises ConfigurationError if the path is a section."""
+        """Change a value, or add it to its section. Raises CorosyncConfError if the path is a section."""
         index = self._find(path)
         if index < 0:
             section, _, key = path.rpartition(".")
@@ -107,14 +107,14 @@ class CorosyncConf:
         start = self._find(path)
         while start >= 0:
             end = self._find_section_end(start)
-            if any(each.path == f"{path}.{key}" and each.value == value for each in self.pieces[start:end]):
+            if any(token.path == f"{path}.{key}" and token.value == value for token in self.pieces[start:end]):
                 del self.pieces[start : end + 1]
                 return True
             start = self._find(path, end + 1)
         return False
 
     def to_text(self) -> str:
-        """The text of the file."""
+        """Return the text of the file."""
         parts: list[str] = []
         depth = 0
         last = ""

@@ -1,4 +1,4 @@
-"""``crm cluster init sbd``: adds SBD to a cluster that is there; crmsh's other stages are not modelled."""
+"""``crm cluster init sbd``: add SBD to an existing cluster. The other init stages are not modelled."""
 
 from __future__ import annotations
 
@@ -46,11 +46,11 @@ def init(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _list_nodes(shell: CrmShell) -> list[str]:
-    """The names of the cluster's nodes; CommandError if the cluster does not run here."""
-    found = shell.query_cib()
-    if found is None:
+    """Return the names of the cluster's nodes; CommandError if the cluster does not run here."""
+    cib = shell.query_cib()
+    if cib is None:
         raise CommandError("Cluster is inactive - can't run sbd stage")
-    return [node.get("uname") or "" for node in found.nodes.all("node")]
+    return [node.get("uname") or "" for node in cib.nodes.all("node")]
 
 
 def _run_on(shell: CrmShell, node: str, line: str) -> tuple[int, str]:
@@ -62,12 +62,12 @@ def _run_on(shell: CrmShell, node: str, line: str) -> tuple[int, str]:
 
 def _ensure_watchdogs(shell: CrmShell, nodes: list[str]) -> None:
     """Load softdog on this node if it has no watchdog. The other nodes need one already."""
-    own = shell.context.node
+    local_node = shell.context.node
     lacking = [node for node in nodes if _run_on(shell, node, "test -c /dev/watchdog")[0]]
-    if others := [node for node in lacking if node != own]:
+    if others := [node for node in lacking if node != local_node]:
         raise Unsupported(f"crm cluster init sbd without a watchdog on {', '.join(others)}; load softdog there first")
     if lacking:
-        _run_on(shell, own, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog")
+        _run_on(shell, local_node, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog")
 
 
 def _prepare(shell: CrmShell, disks: list[str], nodes: list[str]) -> None:
@@ -88,7 +88,10 @@ def _prepare(shell: CrmShell, disks: list[str], nodes: list[str]) -> None:
 def _configure(shell: CrmShell, disks: list[str], nodes: list[str]) -> bool:
     """Restart the cluster unless a resource runs, and configure the device or the property."""
     busy = "No active resources" not in shell.capture("crm_mon", "-1")[1]
-    properties = f"stonith-enabled=true stonith-watchdog-timeout=-1 stonith-timeout={_compute_stonith_timeout(shell, disks, nodes)}"
+    properties = (
+        "stonith-enabled=true stonith-watchdog-timeout=-1 "
+        f"stonith-timeout={_compute_stonith_timeout(shell, disks, nodes)}"
+    )
     if busy:
         shell.console.warning(WARN_RESTART)
         if not disks:
@@ -111,7 +114,7 @@ def _configure(shell: CrmShell, disks: list[str], nodes: list[str]) -> bool:
 
 
 def _compute_stonith_timeout(shell: CrmShell, disks: list[str], nodes: list[str]) -> int:
-    """The stonith-timeout that crmsh calculates from the times of sbd and of Corosync."""
+    """Return the stonith-timeout that crmsh calculates from the times of sbd and of Corosync."""
     times = SbdTimeouts()
     needed = (DELAY_MAX if len(nodes) == 2 else 0) + times.msgwait if disks else 2 * times.watchdog
     try:

@@ -46,10 +46,10 @@ def run_action(shell: CrmShell, arguments: list[str]) -> bool:
         raise CommandError(f"Resource not found: {arguments[0]}")
     if item.element.tag not in RESOURCE_TAGS:
         raise CommandError(f"Not a resource: {arguments[0]}")
-    pairs = [pair for each in item.element.all("meta_attributes") for pair in each.all("nvpair")]
+    pairs = [pair for nvset in item.element.all("meta_attributes") for pair in nvset.all("nvpair")]
     values = [pair.get("value") for pair in pairs if pair.get("name") == "maintenance"]
     everything = draft.inventory.get_property("maintenance-mode") == "true"
-    if not shell.preferences.force and not everything and (not values or any(each != "true" for each in values)):
+    if not shell.preferences.force and not everything and (not values or any(value != "true" for value in values)):
         raise CommandError("Not in maintenance mode.")
     if len(arguments) > 2 and arguments[2] != "ssh":
         raise CommandError(f"Unknown argument: {arguments[2]}")

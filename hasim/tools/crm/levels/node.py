@@ -42,13 +42,13 @@ def _print_node(shell: CrmShell, element: Element, offline: bool) -> None:
         if other not in ("type", "uname", "id"):
             shell.console.out(f"\t{other}: {value}")
     for attributes in element.all("instance_attributes"):
-        shell.console.out("\t" + " ".join(format_nvpair(each, FormatContext()) for each in attributes.all("nvpair")))
+        shell.console.out("\t" + " ".join(format_nvpair(pair, FormatContext()) for pair in attributes.all("nvpair")))
 
 
 def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
-    """The reachable ones of the named nodes, of all nodes (--all), or this node. CommandError for an unknown name."""
+    """Select the reachable nodes among those named (default: this one). Raises CommandError for an unknown name."""
     everyone = "--all" in arguments
-    names = [each for each in arguments if each != "--all"]
+    names = [argument for argument in arguments if argument != "--all"]
     if everyone and names:
         raise CommandError("Should either use --all or specific node(s)")
     if not everyone and not names:
@@ -77,8 +77,8 @@ def _list_members(shell: CrmShell) -> list[str]:
         primitive.id
         for primitive in cib.resources.walk()
         if primitive.tag == "primitive"
-        for each in primitive.all("instance_attributes")
-        if any(value.get("name") == "server" for value in each.all("nvpair"))
+        for nvset in primitive.all("instance_attributes")
+        if any(value.get("name") == "server" for value in nvset.all("nvpair"))
     }
     nodes = cib.nodes.all("node")
     return [
@@ -89,7 +89,7 @@ def _list_members(shell: CrmShell) -> list[str]:
 
 
 def _check_reachable(shell: CrmShell, name: str) -> str:
-    """The warning about a node that does not answer a ping, or an empty text. On a CIB file no node can be reached."""
+    """Ping a node and return a warning, or an empty string if it responds. With a CIB file none responds."""
     if not shell.context.cluster.live or lookup("ping") is None:
         error = "" if shell.context.cluster.live else f"ping: {name}: Name or service not known"
         return f'host "{name}" is unreachable: {error}' if error else ""
@@ -159,25 +159,25 @@ def _store(shell: CrmShell, change: Callable[[Cib], Cib]) -> bool:
 def _apply_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
     ids = [node.id for node in cib.nodes.all("node") if node.get("uname") in nodes]
     used = {element.id for element in cib.root.walk() if element.id}
-    own, other = ("status", "nodes") if reboot else ("nodes", "status")
+    primary, other = ("status", "nodes") if reboot else ("nodes", "status")
     for id_ in ids:
         cib = _edit_sets(cib, other, id_, _remove_standby)
-        cib = _edit_entry(cib, own, id_, lambda entry: _set_entry_standby(entry, reboot, used))
+        cib = _edit_entry(cib, primary, id_, lambda entry: _set_entry_standby(entry, reboot, used))
     return cib
 
 
 def _set_entry_standby(entry: Element, reboot: bool, used: set[str]) -> Element:
-    """A node entry (with `reboot` a node_state) with the attribute standby set to on."""
+    """Return a node entry (with `reboot` a node_state) with the attribute standby set to on."""
     if reboot:
-        found = entry.first("transient_attributes")
-        holder = found or Element(
+        existing = entry.first("transient_attributes")
+        holder = existing or Element(
             "transient_attributes", {"id": make_id(Element("transient_attributes"), entry.id, used)}
         )
         changed = _set_entry_standby(holder, False, used)
-        return _put_child(entry, found, changed)
-    found = entry.first("instance_attributes")
-    own = found or Element("instance_attributes", {"id": make_id(Element("instance_attributes"), entry.id, used)})
-    return _put_child(entry, found, _turn_standby_on(own, used))
+        return _put_child(entry, existing, changed)
+    existing = entry.first("instance_attributes")
+    nvset = existing or Element("instance_attributes", {"id": make_id(Element("instance_attributes"), entry.id, used)})
+    return _put_child(entry, existing, _turn_standby_on(nvset, used))
 
 
 def _put_child(parent: Element, old: Element | None, new: Element) -> Element:
@@ -187,9 +187,9 @@ def _put_child(parent: Element, old: Element | None, new: Element) -> Element:
 
 
 def _turn_standby_on(attributes: Element, used: set[str]) -> Element:
-    for each in attributes.all("nvpair"):
-        if each.get("name") == "standby":
-            return _put_child(attributes, each, each.with_attributes({"value": "on"}))
+    for pair in attributes.all("nvpair"):
+        if pair.get("name") == "standby":
+            return _put_child(attributes, pair, pair.with_attributes({"value": "on"}))
     id_ = make_id(Element("nvpair", {"name": "standby"}), attributes.id, used)
     return attributes.with_child(Element("nvpair", {"id": id_, "name": "standby", "value": "on"}))
 
@@ -215,7 +215,7 @@ def _remove_standby(attributes: Element) -> Element:
 
 
 def _edit_entry(cib: Cib, section: str, id_: str, change: Callable[[Element], Element]) -> Cib:
-    """The CIB with `change` applied to a node's entry in a section: `node` in nodes, `node_state` in status."""
+    """Return the CIB with `change` applied to a node's entry in a section: `node` in nodes, `node_state` in status."""
     tag = "node" if section == "nodes" else "node_state"
     holder = cib.section(section)
     children = [change(child) if child.tag == tag and child.id == id_ else child for child in holder.children]
@@ -223,7 +223,7 @@ def _edit_entry(cib: Cib, section: str, id_: str, change: Callable[[Element], El
 
 
 def _edit_sets(cib: Cib, section: str, id_: str, change: Callable[[Element], Element]) -> Cib:
-    """The CIB with `change` applied to each `instance_attributes` of a node in a section."""
+    """Return the CIB with `change` applied to each `instance_attributes` of a node in a section."""
 
     def edit(element: Element) -> Element:
         if element.tag == "instance_attributes":
@@ -250,15 +250,15 @@ def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
         shell.console.error(f"Failed to update node attributes for {name}")
         return False
     used = draft.inventory.copy_ids()
-    found = item.element.first("instance_attributes")
-    own = found or Element("instance_attributes", {"id": f"nodes-{item.element.id}"})
-    present = next((each for each in own.all("nvpair") if each.get("name") == "maintenance"), None)
+    existing = item.element.first("instance_attributes")
+    nvset = existing or Element("instance_attributes", {"id": f"nodes-{item.element.id}"})
+    present = next((pair for pair in nvset.all("nvpair") if pair.get("name") == "maintenance"), None)
     if present is not None:
-        changed = _put_child(own, present, present.with_attributes({"value": "true"}))
+        changed = _put_child(nvset, present, present.with_attributes({"value": "true"}))
     else:
-        id_ = make_id(Element("nvpair", {"name": "maintenance"}), own.id, used)
-        changed = own.with_child(Element("nvpair", {"id": id_, "name": "maintenance", "value": "true"}))
-    draft.replace(item, _put_child(item.element, found, changed))
+        id_ = make_id(Element("nvpair", {"name": "maintenance"}), nvset.id, used)
+        changed = nvset.with_child(Element("nvpair", {"id": id_, "name": "maintenance", "value": "true"}))
+    draft.replace(item, _put_child(item.element, existing, changed))
     stored = store(shell, draft)
     shell.discard_draft()
     return stored
@@ -298,7 +298,7 @@ def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
     cib = shell.query_cib()
     if cib is None:
         return False
-    state = next((each for each in cib.status.all("node_state") if each.get("uname") == name), None)
+    state = next((node_state for node_state in cib.status.all("node_state") if node_state.get("uname") == name), None)
     if state is not None and state.get("crmd") == "online":
         return shell.run_program("crm_resource", "--cleanup", "--node", name) == 0
     if state is not None and state.get("in_ccm") == "true":
@@ -336,14 +336,14 @@ def delete(shell: CrmShell, arguments: list[str]) -> bool:
     return True
 
 
-def _register_attribute_command(command: str, what: str, *flags: str) -> None:
+def _register_attribute_command(command: str, noun: str, *flags: str) -> None:
     base = [*flags, "-N", "{0}", "-n", "{1}"]
     options = {"set": [*base, "-v", "{2}"], "delete": ["-D", *base], "show": ["-G", *base]}
 
     def run(shell: CrmShell, arguments: list[str]) -> bool:
         return manage_attribute(shell, command, arguments, options, program="crm_attribute")
 
-    text = f"set, delete or show {what}: {command} NODE {{set|delete|show}} NAME [VALUE]"
+    text = f"set, delete or show {noun}: {command} NODE {{set|delete|show}} NAME [VALUE]"
     LEVEL.command(command, "node cmd attr [value]", waits=True, help=text)(run)
 
 
@@ -365,8 +365,8 @@ def show_server(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _get_address(cib: Cib, remote: str) -> str:
-    for each in cib.resources.walk():
-        if each.tag == "primitive" and each.id == remote:
-            pairs = [pair for attributes in each.all("instance_attributes") for pair in attributes.all("nvpair")]
+    for element in cib.resources.walk():
+        if element.tag == "primitive" and element.id == remote:
+            pairs = [pair for attributes in element.all("instance_attributes") for pair in attributes.all("nvpair")]
             return next((pair.get("value") or "" for pair in pairs if pair.get("name") == "server"), "")
     return ""

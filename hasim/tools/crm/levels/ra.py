@@ -36,8 +36,8 @@ def list_agents(shell: CrmShell, arguments: list[str]) -> None:
     if provider and (class_ != "ocf" or provider[0] not in _get_providers()):
         raise CommandError(f"there is no provider {provider[0]} for class {class_}")
     prefix = ":".join(arguments) + ":"
-    found = sorted({name.split(":")[-1] for name in list_agent_names() if name.startswith(prefix)})
-    for line in format_columns(found):
+    agent_types = sorted({name.split(":")[-1] for name in list_agent_names() if name.startswith(prefix)})
+    for line in format_columns(agent_types):
         shell.console.out(line)
 
 
@@ -51,7 +51,7 @@ def list_providers(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def _resolve_agent_name(words: list[str]) -> str:
-    """The full name of an agent, from ``[CLASS:[PROVIDER:]]TYPE`` or the older form ``TYPE CLASS [PROVIDER]``."""
+    """Resolve ``[CLASS:[PROVIDER:]]TYPE`` or the legacy ``TYPE CLASS [PROVIDER]`` to a full agent name."""
     if len(words) > 1:
         provider = words[2] if len(words) > 2 else "heartbeat"
         return f"{words[1]}:{provider}:{words[0]}" if words[1] == "ocf" else f"{words[1]}:{words[0]}"
@@ -60,7 +60,9 @@ def _resolve_agent_name(words: list[str]) -> str:
         parts = ["ocf", parts[0]]
     if len(parts) == 2 and parts[0] == "ocf":
         known = find_providers(parts[1])
-        provider = next((each for each in ("heartbeat", "pacemaker") if each in known), (known or ["heartbeat"])[0])
+        provider = next(
+            (candidate for candidate in ("heartbeat", "pacemaker") if candidate in known), (known or ["heartbeat"])[0]
+        )
         parts.insert(1, provider)
     return ":".join(parts)
 
@@ -71,22 +73,22 @@ def show_info(shell: CrmShell, arguments: list[str]) -> bool:
     if not arguments:
         raise CommandError("Expected [<class>:[<provider>:]]<type>")
     name = _resolve_agent_name(arguments)
-    found = get_agent(name)
-    if found is None:
+    metadata = get_agent(name)
+    if metadata is None:
         shell.console.error(f"{name}: got no meta-data, does this RA exist?")
         return False
-    shell.console.page(_describe_agent(found))
+    shell.console.page(_describe_agent(metadata))
     return True
 
 
-def _describe_agent(found: AgentMetadata) -> str:
-    lines = [f"{found.name.split(':')[-1]} ({found.name})", "", "Parameters (*: required):", ""]
+def _describe_agent(metadata: AgentMetadata) -> str:
+    lines = [f"{metadata.name.split(':')[-1]} ({metadata.name})", "", "Parameters (*: required):", ""]
     lines += [
-        f"{each.name}{'*' if each.required else ''}{'  no two resources may have the same' if each.unique else ''}"
-        for each in found.parameters.values()
+        f"{parameter.name}{'*' if parameter.required else ''}{'  no two resources may have the same' if parameter.unique else ''}"
+        for parameter in metadata.parameters.values()
     ]
     lines += ["", "Operations' defaults (advisory minimum):", ""]
-    for action in found.actions:
+    for action in metadata.actions:
         if action.name not in _NOT_SHOWN:
             advice = " ".join(f"{name}={value}" for name, value in action.advised.items())
             lines.append(f"    {action.name:<13} {advice}")

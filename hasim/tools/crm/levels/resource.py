@@ -21,8 +21,8 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
     if not arguments:
         return shell.run_program("crm_resource", "--list") == 0
     return all(
-        validate_names(shell, each) and shell.run_program("crm_resource", "--locate", "--resource", each) == 0
-        for each in arguments
+        validate_names(shell, argument) and shell.run_program("crm_resource", "--locate", "--resource", argument) == 0
+        for argument in arguments
     )
 
 
@@ -30,8 +30,8 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
 def locate(shell: CrmShell, arguments: list[str]) -> None:
     """show on which nodes resources run"""
     _require_resources(arguments)
-    for each in arguments:
-        shell.run_program("crm_resource", "--resource", each, "--locate")
+    for argument in arguments:
+        shell.run_program("crm_resource", "--resource", argument, "--locate")
 
 
 def _require_resources(arguments: list[str]) -> None:
@@ -73,8 +73,8 @@ def _register_promotion(role: str) -> Function:
         if not validate_names(shell, resource):
             return False
         cib = shell.query_cib()
-        found = cib.by_id(resource) if cib is not None else None
-        if found is None or not is_promotable(found):
+        element = cib.by_id(resource) if cib is not None else None
+        if element is None or not is_promotable(element):
             shell.console.error(f"{resource} is not a promotable resource")
             return False
         options = ["--meta", "--resource", resource, "--set-parameter", "target-role", "--parameter-value", role]
@@ -148,7 +148,7 @@ def _constrain(shell: CrmShell, action: str, arguments: list[str]) -> bool:
 
 
 def _parse_target(shell: CrmShell, action: str, words: list[str]) -> tuple[str, str, bool]:
-    """Node, lifetime and force from the arguments ``[NODE] [LIFETIME] [force]``; empty texts for what is missing."""
+    """Parse ``[NODE] [LIFETIME] [force]``; missing values are empty strings."""
     rest = list(words)
     force = shell.preferences.force
     while rest and rest[-1] == "force":
@@ -174,7 +174,7 @@ def _is_lifetime(word: str) -> str:
 
 
 def _move_legacy(shell: CrmShell, arguments: list[str]) -> bool:
-    """``move`` as in crmsh of the 1.1 generation: the target is optional, and messages of crm_resource are shown."""
+    """``move`` as in crmsh in dialect 1.1: the target is optional, and messages of crm_resource are shown."""
     rest = arguments[1:]
     options = ["-M", "-r", arguments[0]]
     force = shell.preferences.force
@@ -216,7 +216,7 @@ def _register_cleanup(action: str) -> Function:
         if shell.context.dialect.has_crmsh_2 and action == "cleanup" and not words:
             raise CommandError("Expected (rsc [node]), takes at least 1 arguments (0 given)")
         options = [f"--{action}"]
-        options += [each for pair in zip(("--resource", "--node"), words, strict=False) for each in pair]
+        options += [word for pair in zip(("--resource", "--node"), words, strict=False) for word in pair]
         return shell.run_program("crm_resource", *options, *(["--force"] if force else [])) == 0
 
     return run
@@ -236,7 +236,7 @@ LEVEL.command(
 @LEVEL.command("operations", "[resource] [node]", waits=True)
 def show_operations(shell: CrmShell, arguments: list[str]) -> None:
     """show what was done with resources: operations [RESOURCE] [NODE]"""
-    options = [each for pair in zip(("-r", "-N"), arguments, strict=False) for each in pair]
+    options = [word for pair in zip(("-r", "-N"), arguments, strict=False) for word in pair]
     shell.run_program("crm_resource", "-O", *options)
 
 

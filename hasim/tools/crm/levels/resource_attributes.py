@@ -13,7 +13,7 @@ from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 
 
-def _register_attribute_command(name: str, what: str, *flags: str) -> None:
+def _register_attribute_command(name: str, noun: str, *flags: str) -> None:
     base = [*flags, "--resource", "{0}"]
     options = {
         "set": [*base, "--set-parameter", "{1}", "--parameter-value", "{2}"],
@@ -26,7 +26,7 @@ def _register_attribute_command(name: str, what: str, *flags: str) -> None:
         return manage_attribute(shell, name, arguments, options)
 
     usage = "rsc cmd param [value]" if name == "param" else "rsc cmd attr [value]"
-    LEVEL.command(name, usage, waits=True, help=f"{what}: {name} RSC {{set|delete|show}} NAME [VALUE]")(run)
+    LEVEL.command(name, usage, waits=True, help=f"{noun}: {name} RSC {{set|delete|show}} NAME [VALUE]")(run)
 
 
 _register_attribute_command("param", "set, delete or show a parameter of a resource's agent")
@@ -39,7 +39,9 @@ def manage_failcount(shell: CrmShell, arguments: list[str]) -> bool | None:
     """show, set or delete a resource's fail count on a node: failcount RSC {show|set|delete} NODE [VALUE]"""
     resource, action, node, *values = arguments
     cib = shell.query_cib("-o", "resources")
-    if cib is None or not any(each.id == resource and each.tag in RESOURCE_TAGS for each in cib.resources.walk()):
+    if cib is None or not any(
+        element.id == resource and element.tag in RESOURCE_TAGS for element in cib.resources.walk()
+    ):
         shell.console.warning(f"{shell.qualified_name}: Resource {resource} not exists in this cluster")
         return None
     if action not in ("set", "delete", "show"):
@@ -63,27 +65,29 @@ def _set_failcount(shell: CrmShell, resource: str, node: str, values: list[str])
     cib = shell.query_cib()
     if cib is None or not values:
         return False
-    state = next((each for each in cib.status.all("node_state") if each.get("uname") == node), None)
+    state = next((node_state for node_state in cib.status.all("node_state") if node_state.get("uname") == node), None)
     pattern = re.compile(rf"fail-count-{re.escape(resource)}#(.*)_([0-9]+)")
-    pairs = (each.get("name") or "" for each in state.walk() if each.tag == "nvpair") if state is not None else ()
-    found = [match for match in map(pattern.fullmatch, pairs) if match]
-    if not found:
+    pairs = (
+        (element.get("name") or "" for element in state.walk() if element.tag == "nvpair") if state is not None else ()
+    )
+    matches = [match for match in map(pattern.fullmatch, pairs) if match]
+    if not matches:
         return values[0] == "0"
-    if len(found) > 1 and len(values) < 3:
-        operations = [(match[1], match[2][:-3]) for match in found]
+    if len(matches) > 1 and len(values) < 3:
+        operations = [(match[1], match[2][:-3]) for match in matches]
         raise CommandError(f"Should specify (operation, interval) between {operations}")
-    chosen = found[0] if len(found) == 1 else _select_failcounts(found, values)
+    chosen = matches[0] if len(matches) == 1 else _select_failcounts(matches, values)
     options = ["-t", "status", "-n", chosen[0], "-N", node, "-v", values[0]]
     return shell.run_program("crm_attribute", *options) == 0
 
 
-def _select_failcounts(found: list[re.Match[str]], values: list[str]) -> re.Match[str]:
-    for match in found:
+def _select_failcounts(matches: list[re.Match[str]], values: list[str]) -> re.Match[str]:
+    for match in matches:
         if match[1] == values[1] and match[2] == f"{values[2]}000":
             return match
     raise CommandError(
         "Usage: failcount <rsc> set <node> <value> [operation] [interval]\n"
-        f"Should specify (operation, interval) between {[(match[1], match[2][:-3]) for match in found]}"
+        f"Should specify (operation, interval) between {[(match[1], match[2][:-3]) for match in matches]}"
     )
 
 

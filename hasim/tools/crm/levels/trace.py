@@ -37,10 +37,10 @@ def _find_primitive(shell: CrmShell, resource: str) -> tuple[DraftCib, CibObject
 @LEVEL.command("trace", "rsc_id [args ...]")
 def trace(shell: CrmShell, arguments: list[str]) -> bool:
     """trace a resource's agent: trace RSC [OPERATION] [INTERVAL] [FOLDER]"""
-    found = _find_primitive(shell, arguments[0])
-    if found is None:
+    primitive = _find_primitive(shell, arguments[0])
+    if primitive is None:
         return False
-    draft, item = found
+    draft, item = primitive
     name, interval, folder = _describe_target(arguments[1:])
     values = {_MARK: "1"} | ({_FOLDER: folder} if folder else {})
     element = _enable_trace(draft, item, name, interval, values)
@@ -50,8 +50,8 @@ def trace(shell: CrmShell, arguments: list[str]) -> bool:
     kind = item.element.get("type")
     suffix = f":{name}" if name else ""
     shell.console.info(f"Trace for {item.id}{suffix} is written to /var/lib/heartbeat/trace_ra/{kind}")
-    what = f"the {name} operation" if name and name != "monitor" else "non-monitor operations"
-    shell.console.info(f"Trace set, restart {item.id} to trace {what}")
+    description = f"the {name} operation" if name and name != "monitor" else "non-monitor operations"
+    shell.console.info(f"Trace set, restart {item.id} to trace {description}")
     return True
 
 
@@ -74,7 +74,7 @@ def _describe_target(words: list[str]) -> tuple[str, str, str]:
 
 
 def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, values: dict[str, str]) -> Element:
-    operations = [op for each in item.element.all("operations") for op in each.all("op")]
+    operations = [op for block in item.element.all("operations") for op in block.all("op")]
     if name and interval:
         exact = find_operation(item.element, name, interval)
         if exact is None and parse_milliseconds(interval) != 0:
@@ -88,10 +88,10 @@ def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, va
     else:
         chosen = operations
         present = [op.get("name") for op in operations]
-        missing = [(each, "0") for each in ("start", "stop") if each not in present]
+        missing = [(action, "0") for action in ("start", "stop") if action not in present]
     element = item.element
-    for each, every in missing:
-        operation = Element("op", {"name": each, "interval": every})
+    for action, every in missing:
+        operation = Element("op", {"name": action, "interval": every})
         operation = operation.with_attributes({"id": make_id(operation, item.id, draft.inventory.copy_ids())})
         element = append_operation(element, _rebuild_operation(draft, item, operation, values))
     return _update_operations(element, chosen, lambda op: _rebuild_operation(draft, item, op, values))
@@ -100,12 +100,12 @@ def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, va
 @LEVEL.command("untrace", "rsc_id [op] [interval]")
 def untrace(shell: CrmShell, arguments: list[str]) -> bool:
     """trace a resource's agent no more"""
-    found = _find_primitive(shell, arguments[0])
-    if found is None:
+    primitive = _find_primitive(shell, arguments[0])
+    if primitive is None:
         return False
-    draft, item = found
+    draft, item = primitive
     name, interval, _ = _describe_target(arguments[1:])
-    operations = [op for each in item.element.all("operations") for op in each.all("op")]
+    operations = [op for block in item.element.all("operations") for op in block.all("op")]
     if name and interval:
         exact = find_operation(item.element, name, interval)
         if exact is None:
@@ -127,12 +127,12 @@ def untrace(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _update_operations(primitive: Element, chosen: list[Element], change: Callable[[Element], Element]) -> Element:
-    """The primitive with `change` applied to the chosen operations, which are moved behind the others."""
+    """Return the primitive with `change` applied to the chosen operations, which are moved behind the others."""
     children = []
     for child in primitive.children:
         if child.tag == "operations":
-            kept = [op for op in child.children if not any(op is each for each in chosen)]
-            moved = [change(op) for op in child.children if any(op is each for each in chosen)]
+            kept = [op for op in child.children if not any(op is operation for operation in chosen)]
+            moved = [change(op) for op in child.children if any(op is operation for operation in chosen)]
             child = child.with_children([*kept, *moved])
         children.append(child)
     return primitive.with_children(children)
@@ -141,20 +141,22 @@ def _update_operations(primitive: Element, chosen: list[Element], change: Callab
 def _rebuild_operation(
     draft: DraftCib, item: CibObject, operation: Element, values: Mapping[str, str | None]
 ) -> Element:
-    """An operation with additional values; a value of None is removed.
+    """Return an operation with additional values; a value of None is removed.
 
     Like the real crm it makes a new operation from all values of the old one, with a new id and a single set of
     instance attributes; anything else in the old one is lost.
     """
     sets = operation.all("instance_attributes")
-    pairs = {pair.get("name") or "": pair.get("value") for each in sets for pair in each.all("nvpair")}
-    told: dict[str, str | None] = {"name": None, **operation.attributes, **pairs}
-    told.update(values)
-    own = CibSchema(draft.cib.root.get("validate-with") or "").op_attributes
-    attributes = {name: value for name, value in told.items() if name in own and name != "id" and value is not None}
-    used = draft.inventory.copy_ids() - {each.id for each in operation.walk()}
+    pairs = {pair.get("name") or "": pair.get("value") for nvset in sets for pair in nvset.all("nvpair")}
+    updates: dict[str, str | None] = {"name": None, **operation.attributes, **pairs}
+    updates.update(values)
+    op_attributes = CibSchema(draft.cib.root.get("validate-with") or "").op_attributes
+    attributes = {
+        name: value for name, value in updates.items() if name in op_attributes and name != "id" and value is not None
+    }
+    used = draft.inventory.copy_ids() - {element.id for element in operation.walk()}
     id_ = make_id(Element("op", attributes), item.id, used)
-    rest = {name: value for name, value in told.items() if name not in own and value is not None}
+    rest = {name: value for name, value in updates.items() if name not in op_attributes and value is not None}
     own_set = f"{id_}-instance_attributes"
     kept = [
         Element("nvpair", {"name": name, "value": value, "id": f"{own_set}-{name}"}) for name, value in rest.items()
@@ -164,7 +166,7 @@ def _rebuild_operation(
 
 
 def _remove_placeholder_operations(primitive: Element) -> Element:
-    """The primitive without operations that have only a name and the interval 0, which tracing may have added."""
+    """Remove the operations that have only a name and interval 0, which tracing may have added."""
 
     def is_dummy(op: Element) -> bool:
         plain = not op.children and set(op.attributes) == {"id", "name", "interval"}

@@ -28,7 +28,7 @@ _ALIASES = {("script", "show"): ("info", "describe")}
 
 
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
-    """Stands in for commands that are not modelled; never called."""
+    """Serve as a placeholder for unsupported commands; never called."""
 
 
 for _level, _commands in ((SCRIPT, _SCRIPT), (TEMPLATE, _TEMPLATE)):

@@ -1,4 +1,4 @@
-"""Writes parts of statements: names and values, rules, sets of attributes, resources with roles."""
+"""Writes parts of statements: names and values, rules, attribute sets, resources with roles."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _RANGE = ("start", "end")
 
 @dataclass(frozen=True)
 class FormatContext:
-    """The context of an object's text: everything outside of the object that the text depends on."""
+    """The information outside an object that formatting it depends on."""
 
     referenced: Mapping[str, str] = field(default_factory=dict)
     """Ids that others refer to, with the word before the reference. If it equals the element's tag, the id is shown."""
@@ -26,35 +26,35 @@ class FormatContext:
     """Patterns for the names of values that are replaced by asterisks."""
 
     def should_show_id(self, element: Element) -> bool:
-        """Whether the id of a rule or set is shown, because something refers to it."""
+        """Return whether the id of a rule or set is shown, because something refers to it."""
         return bool(element.id) and self.referenced.get(element.id) == element.tag
 
     def mask(self, name: str | None, value: str | None) -> str | None:
-        """The value, or asterisks if it is hidden."""
+        """Return the value, or asterisks if it is hidden."""
         if name is None or value is None or not any(fnmatchcase(name, pattern) for pattern in self.hidden):
             return value
         return "******"
 
 
 def quote_value(value: str) -> str:
-    """The value, in double quotes unless it has only letters, digits, dots, hyphens and underscores."""
+    """Return the value, in double quotes unless it has only letters, digits, dots, hyphens and underscores."""
     if _BARE.fullmatch(value):
         return value
     return '"' + value.replace('"', '\\"') + '"'
 
 
 def is_bare(value: str) -> bool:
-    """Whether a value needs no quotes."""
+    """Return whether a value needs no quotes."""
     return _BARE.fullmatch(value) is not None
 
 
 def format_assignment(name: str, value: str | None) -> str:
-    """``name=value``, or the name alone if there is no value."""
+    """Format ``name=value``, or only the name if there is no value."""
     return name if value is None else f"{name}={quote_value(value)}"
 
 
 def format_nvpair(element: Element, setting: FormatContext) -> str:
-    """The text of an nvpair or of a reference to one; hidden values are asterisks."""
+    """Return the text of an nvpair or of a reference to one; hidden values are asterisks."""
     name = element.get("name")
     reference = element.get("id-ref")
     if reference is not None:
@@ -63,7 +63,7 @@ def format_nvpair(element: Element, setting: FormatContext) -> str:
 
 
 def format_score(element: Element) -> str:
-    """The score, or the node attribute that has it; empty if there is none."""
+    """Return the score, or the node attribute that has it; empty if there is none."""
     number = element.get("score")
     if number:
         return number.replace("INFINITY", "inf")
@@ -71,7 +71,7 @@ def format_score(element: Element) -> str:
 
 
 def format_rule(element: Element, setting: FormatContext) -> str:
-    """The text of a rule without its keyword; its id is shown only if another one refers to it."""
+    """Return the text of a rule without its keyword; its id is shown only if another one refers to it."""
     parts: list[str] = []
     if setting.should_show_id(element):
         parts.append(format_assignment("$id", element.id))
@@ -115,7 +115,7 @@ def _format_date(element: Element) -> str:
 
 
 def format_attribute_set(element: Element, words: Mapping[str, str], setting: FormatContext) -> str:
-    """The text of a set of attributes; `words` has the introducing word for each tag."""
+    """Return the text of an attribute set; `words` has the introducing word for each tag."""
     parts = [words[element.tag]]
     if setting.should_show_id(element):
         parts.append(format_assignment("$id", element.id))
@@ -135,21 +135,25 @@ def format_attribute_set(element: Element, words: Mapping[str, str], setting: Fo
 
 
 def format_resource(element: Element, name: str, suffix: str) -> str:
-    """A resource in a constraint, with its role or action if it has one."""
+    """Return a resource in a constraint, with its role or action if it has one."""
     detail = element.get(f"{name}-{suffix}") or element.get(f"{name}-instance")
     return f"{element.get(name)}:{detail}" if detail else str(element.get(name))
 
 
 def format_resource_sets(element: Element) -> list[str]:
-    """The words for the resource sets of a constraint."""
+    """Return the words for the resource sets of a constraint."""
     words: list[str] = []
     count = 0
     sequential: bool | None = None
     require_all: bool | None = None
-    for each in element.all("resource_set"):
-        sequential, require_all = _get_flag(each, "sequential"), _get_flag(each, "require-all")
-        detail = each.get("action") if element.tag == "rsc_order" and each.get("action") else each.get("role")
-        members = [f"{member.id}:{detail}" if detail else member.id for member in each.all("resource_ref")]
+    for resource_set in element.all("resource_set"):
+        sequential, require_all = _get_flag(resource_set, "sequential"), _get_flag(resource_set, "require-all")
+        detail = (
+            resource_set.get("action")
+            if element.tag == "rsc_order" and resource_set.get("action")
+            else resource_set.get("role")
+        )
+        members = [f"{member.id}:{detail}" if detail else member.id for member in resource_set.all("resource_ref")]
         count += len(members)
         words += _add_brackets(members, sequential, require_all)
     plain = sequential is not False and require_all is not False
@@ -174,7 +178,7 @@ def _get_flag(element: Element, name: str) -> bool | None:
 
 
 def format_agent(element: Element) -> str:
-    """The agent of a primitive; class and provider are left out if these are ocf and heartbeat."""
+    """Return the agent of a primitive; class and provider are left out if these are ocf and heartbeat."""
     class_, provider, type_ = (element.get(name) for name in ("class", "provider", "type"))
     if (class_ is None and provider is None) or (class_ == "ocf" and provider is None) or provider == "heartbeat":
         return type_ or ""

@@ -22,9 +22,9 @@ from hasim.tools.crmsh.references import resolve_members, resolve_set_ids
 from hasim.tools.crmsh.schema import CibSchema
 
 
-def sort_for_display(found: Iterable[CibObject]) -> list[CibObject]:
-    """Objects in the order in which they are shown: by kind, then by id."""
-    return sorted(found, key=lambda item: (item.kind.rank, item.id))
+def sort_for_display(objects: Iterable[CibObject]) -> list[CibObject]:
+    """Sort objects by kind, then by id."""
+    return sorted(objects, key=lambda item: (item.kind.rank, item.id))
 
 
 class ConfigFormatter:
@@ -55,11 +55,11 @@ class ConfigFormatter:
             self.fault = str(error)
 
     def format_objects(self, chosen: Iterable[CibObject]) -> str:
-        """The statements of these objects in their order, without a final newline."""
+        """Return the statements of these objects in their order, without a final newline."""
         return "\n".join(self.format_object(item) for item in sort_for_display(chosen))
 
     def format_object(self, item: CibObject, *, broken: bool = True) -> str:
-        """The statement of an object, or its XML if no statement can express it."""
+        """Return the statement of an object, or its XML if no statement can express it."""
         if self.in_words.get(id(item)):
             text = format_statement(
                 item.kind, item.id, mark_comments(item.element), self._make_context(), broken=broken
@@ -102,12 +102,12 @@ class ConfigFormatter:
         return read.with_children((*comments, *read.children))
 
     def _find_id_source(self, item: CibObject) -> Element:
-        """The element in which the ids of an object's parts are looked up: for properties and defaults its parent."""
+        """Return the element in which ids are looked up: the object, or its parent for properties and defaults."""
         return item.path[-1] if item.kind.default_id else item.element
 
 
 def format_configuration(configuration: Element, schema: CibSchema, hidden: tuple[str, ...] = ()) -> str:
-    """The whole configuration as statements; values whose names match a pattern in `hidden` are asterisks."""
+    """Return the whole configuration as statements; values whose names match a pattern in `hidden` are asterisks."""
     presenter = ConfigFormatter(configuration, schema)
     presenter.hidden = hidden
     return presenter.format_objects(presenter.inventory.items)

@@ -68,23 +68,23 @@ class DotGraph:
 
     def add_node(self, name: str, looks: dict[str, str], *, top: bool = False, unranked: bool = False) -> None:
         """Add a node; `top` nodes are kept above all others."""
-        own = _format_name(name)
+        node_name = _format_name(name)
         if top:
-            self.top.append(own)
+            self.top.append(node_name)
         else:
-            self.ranks.setdefault(own, 0)
+            self.ranks.setdefault(node_name, 0)
         if unranked:
-            self.unranked.append(own)
-        self.looks.setdefault(own, {}).update(looks)
+            self.unranked.append(node_name)
+        self.looks.setdefault(node_name, {}).update(looks)
 
     def add_edge(self, names: Sequence[str | None], looks: dict[str, str] | None = None) -> dict[str, str]:
         """Add an edge through these nodes; returns its attributes, which the caller may extend."""
-        found = [_format_name(each) for each in names if each is not None]
-        for place, each in enumerate(found):
-            if place and each not in self.top:
-                self.ranks[each] = place
+        endpoints = [_format_name(name) for name in names if name is not None]
+        for place, name in enumerate(endpoints):
+            if place and name not in self.top:
+                self.ranks[name] = place
         attributes = dict(looks or {})
-        self.edges.append((found, attributes))
+        self.edges.append((endpoints, attributes))
         return attributes
 
     def add_subgraph(self, members: Sequence[str], name: str) -> tuple[DotGraph, dict[str, str]]:
@@ -95,7 +95,7 @@ class DotGraph:
         return drawing, looks
 
     def to_lines(self) -> list[str]:
-        """The lines of the DOT text."""
+        """Return the lines of the DOT text."""
         lines = [self.head, *(f'\t{name}="{value}";' for name, value in self.graph.items())]
         for box in self.boxes:
             lines.append("\t" + "\n\t".join(box.to_lines()))
@@ -139,10 +139,10 @@ class _GraphBuilder:
         name = element.get("template")
         if not name:
             return element
-        found = self.inventory.find(name)
-        if found is None:
+        item = self.inventory.find(name)
+        if item is None:
             raise MissingTemplateError
-        return found.element
+        return item.element
 
     def add_primitive(self, drawing: DotGraph, item: CibObject) -> None:
         agent = self.format_agent(item.element)
@@ -158,7 +158,7 @@ class _GraphBuilder:
 
     def add_group(self, item: CibObject) -> None:
         members = self.inventory.list_children(item)
-        box, _ = self.drawing.add_subgraph([each.id for each in members], f"cluster_{item.id}")
+        box, _ = self.drawing.add_subgraph([member.id for member in members], f"cluster_{item.id}")
         if members:
             self.drawing.ranks.setdefault(_format_name(members[0].id), 0)
         box.graph = {"label": _add_label(item), **_ALWAYS, **_LOOKS["group"]}
@@ -171,13 +171,13 @@ class _GraphBuilder:
         node, scored = element.get("node"), element
         if node is None:
             rules = element.all("rule")
-            expressions = [each for each in element.walk() if each.tag == "expression"]
+            expressions = [descendant for descendant in element.walk() if descendant.tag == "expression"]
             if len(rules) != 1 or len(expressions) != 1:
                 return
-            one = expressions[0]
-            if one.get("attribute") != "#uname" or one.get("operation") != "eq":
+            expression = expressions[0]
+            if expression.get("attribute") != "#uname" or expression.get("operation") != "eq":
                 return
-            node, scored = one.get("value"), rules[0]
+            node, scored = expression.get("value"), rules[0]
         resource = element.get("rsc")
         if node is None or resource is None:
             return
@@ -191,16 +191,16 @@ class _GraphBuilder:
             return
         for edge in _list_set_edges(sets):
             self.add_order_edge(element, edge)
-        for each in sets:
-            if (each.get("require-all") or "").lower() in _FALSE:
-                members = [member.id for member in each.all("resource_ref")]
-                box, looks = self.drawing.add_subgraph(members, f"cluster{each.id}")
+        for resource_set in sets:
+            if (resource_set.get("require-all") or "").lower() in _FALSE:
+                members = [member.id for member in resource_set.all("resource_ref")]
+                box, looks = self.drawing.add_subgraph(members, f"cluster{resource_set.id}")
                 looks |= {"style": "invis", "constraint": "false"}
                 box.graph = {**_ALWAYS, **_LOOKS["optional_set"]}
 
     def add_order_edge(self, element: Element, names: list[str]) -> None:
         box = re.match(r"\[(.*)\]", names[0])
-        plain = [re.sub(r"\[(.*)\]", "", each) for each in names]
+        plain = [re.sub(r"\[(.*)\]", "", name) for name in names]
         looks = self.drawing.add_edge([self.find_last_primitive(plain[0]), self.find_first_primitive(plain[1])])
         _add_score(looks, element)
         if box is not None:
@@ -208,12 +208,12 @@ class _GraphBuilder:
             looks["ltail"] = _format_name(box[1])
 
     def find_first_primitive(self, resource: str) -> str:
-        """The first primitive in a resource."""
+        """Return the first primitive in a resource."""
         item = self.inventory.find(resource)
         return _find_end_primitive(item.element, 0) if item is not None else resource
 
     def find_last_primitive(self, resource: str) -> str:
-        """The last primitive in a resource."""
+        """Return the last primitive in a resource."""
         item = self.inventory.find(resource)
         return _find_end_primitive(item.element, -1) if item is not None else resource
 
@@ -242,21 +242,21 @@ def _add_score(looks: dict[str, str], element: Element) -> None:
 
 
 def _list_set_edges(sets: Sequence[Element]) -> list[list[str]]:
-    """The edges between resources of ordered sets; a set with require-all=false is represented by its box."""
+    """Return the edges between resources of ordered sets; a set with require-all=false is represented by its box."""
     steps: list[list[str]] = []
-    for each in sets:
-        members = [member.id for member in each.all("resource_ref")]
-        if (each.get("require-all") or "").lower() in _FALSE and len(members) > 1:
-            steps.append([f"[cluster{each.id}]{members[0]}"])
-        elif (each.get("sequential") or "").lower() in _FALSE and len(members) > 1:
+    for resource_set in sets:
+        members = [member.id for member in resource_set.all("resource_ref")]
+        if (resource_set.get("require-all") or "").lower() in _FALSE and len(members) > 1:
+            steps.append([f"[cluster{resource_set.id}]{members[0]}"])
+        elif (resource_set.get("sequential") or "").lower() in _FALSE and len(members) > 1:
             steps.append(members)
         else:
             steps += [[member] for member in members]
-    return [list(edge) for one, other in pairwise(steps) for edge in product(one, other)]
+    return [list(edge) for step, other in pairwise(steps) for edge in product(step, other)]
 
 
 def render_dot(inventory: ObjectIndex) -> str:
-    """The graph of a configuration as DOT text. Raises TemplateMissing."""
+    """Render a configuration as DOT text. Raises MissingTemplateError."""
     draftsman = _GraphBuilder(inventory)
     draftsman.build()
     return "\n".join(draftsman.drawing.to_lines()) + "\n"

@@ -32,7 +32,7 @@ _WORDS: Mapping[str, Mapping[str, str]] = {
 def format_statement(
     kind: ObjectKind, id_: str, element: Element, setting: FormatContext, *, broken: bool = True
 ) -> str | None:
-    """The statement for an object; None if it can only be shown as XML.
+    """Return the statement for an object; None if it can only be shown as XML.
 
     With `broken` every part is on its own line, else all are on one. Comments are on lines before it in both cases.
     """
@@ -57,7 +57,7 @@ def format_statement(
 def _format_child(
     kind: ObjectKind, child: Element, element: Element, setting: FormatContext, broken: bool
 ) -> str | None:
-    """The text that a child adds to its object's statement; empty for most, None if it can only be shown as XML."""
+    """Format a child as a clause of its object's statement; return None if only XML can express it."""
     words = _WORDS.get(kind.keyword, {})
     if kind.keyword == "bundle" and child.tag not in words:
         return None
@@ -86,9 +86,11 @@ def _format_operations(element: Element, setting: FormatContext, broken: bool) -
     if spec:
         lines.append(f"operations {spec}")
     for operation in element.all("op"):
-        own = {name: value for name, value in operation.attributes.items() if name not in ("id", "name")}
+        attributes = {name: value for name, value in operation.attributes.items() if name not in ("id", "name")}
         lines.append(
-            " ".join([f"op {operation.get('name')}", *(clauses.format_assignment(*each) for each in own.items())])
+            " ".join(
+                [f"op {operation.get('name')}", *(clauses.format_assignment(*pair) for pair in attributes.items())]
+            )
         )
         if operation.get("description"):
             lines.append(clauses.format_assignment("description", operation.get("description")))
@@ -112,11 +114,11 @@ def _format_acl(element: Element) -> str:
     else:
         parts = [element.tag]
         words = {name: name for name in ("xpath", "ref", "tag", "attribute")}
-    told = {name: element.get(name) for name in words}
+    values = {name: element.get(name) for name in words}
     empty = element.tag == "acl_permission"  # an empty part of a permission is shown as its word alone
     return " ".join(
         parts
-        + [_format_acl_part(words[name], value) for name, value in told.items() if value or (empty and value == "")]
+        + [_format_acl_part(words[name], value) for name, value in values.items() if value or (empty and value == "")]
     )
 
 
@@ -138,12 +140,12 @@ def _format_selection(element: Element) -> str:
         if child.tag.startswith("select_"):
             words.append(child.tag.removeprefix("select_"))
             if child.tag == "select_attributes":
-                words += ["{", *(each.get("name") or "" for each in child.all("attribute")), "}"]
+                words += ["{", *(attribute.get("name") or "" for attribute in child.all("attribute")), "}"]
     return " ".join(words)
 
 
 def _format_recipient(element: Element, alert: Element, setting: FormatContext) -> str:
-    sets = [clauses.format_attribute_set(each, _WORDS["alert"], setting) for each in _sort_sets(element)]
+    sets = [clauses.format_attribute_set(nvset, _WORDS["alert"], setting) for nvset in _sort_sets(element)]
     tags = [child.tag for child in alert.children if child.tag in ("recipient", *_WORDS["alert"])]
     after = tags[tags.index("recipient") + 1 :]
     path = clauses.quote_value(element.get("value") or "")
@@ -234,7 +236,9 @@ def _format_topology_head(kind: ObjectKind, id_: str, element: Element, setting:
         index = level.get("index") or ""
         if index.isdecimal():
             levels.setdefault(_format_target(level), {})[int(index)] = level.get("devices") or ""
-    devices = {target: " ".join(text for _, text in sorted(each.items())) for target, each in levels.items()}
+    devices = {
+        target: " ".join(text for _, text in sorted(target_levels.items())) for target, target_levels in levels.items()
+    }
     if len(set(devices.values())) == 1 and len(devices) == setting.node_count:
         return f"{kind.keyword} {next(iter(devices.values()))}"
     return (BREAK if broken else " ").join([kind.keyword, *(f"{target} {text}" for target, text in devices.items())])

@@ -38,11 +38,11 @@ SHORTCUTS = {
 def parse_user(cursor: TokenCursor) -> Element:
     """``user ID {role:ROLE | RIGHT SPEC}...`` (schemas before 2.0)."""
     attributes = {"id": cursor.take_identifier()}
-    found: list[Element] = []
+    children: list[Element] = []
     while cursor.remaining:
         match = cursor.accept(_ROLE_REFERENCE)
-        found.append(Element("role_ref", {"id": match[1]}) if match else _parse_rule(cursor))
-    return Element("acl_user", attributes, tuple(found))
+        children.append(Element("role_ref", {"id": match[1]}) if match else _parse_rule(cursor))
+    return Element("acl_user", attributes, tuple(children))
 
 
 def parse_acl_target(cursor: TokenCursor) -> Element:
@@ -69,10 +69,10 @@ def parse_role(cursor: TokenCursor) -> Element:
     permissions = cursor.around.schema.acl_permissions
     if permissions:
         attributes |= cursor.take_description()
-    found: list[Element] = []
+    children: list[Element] = []
     while cursor.remaining:
-        found += _parse_permission(cursor) if permissions else [_parse_rule(cursor)]
-    return Element("acl_role", attributes, tuple(found))
+        children += _parse_permission(cursor) if permissions else [_parse_rule(cursor)]
+    return Element("acl_role", attributes, tuple(children))
 
 
 def _parse_right(cursor: TokenCursor) -> str:
@@ -96,7 +96,7 @@ def _parse_permission(cursor: TokenCursor) -> list[Element]:
         raise cursor.make_error("attribute is only valid in combination with tag/object-type")
     typed = {name: parts[name] for name in ("object-type", "attribute") if name in parts}
     kinds = [{name: parts[name]} for name in ("xpath", "reference") if name in parts] + ([typed] if typed else [])
-    return [Element("acl_permission", base | each) for each in kinds]
+    return [Element("acl_permission", base | kind) for kind in kinds]
 
 
 def _expand_shortcut(cursor: TokenCursor, name: str, value: str | None) -> str:
@@ -107,12 +107,12 @@ def _expand_shortcut(cursor: TokenCursor, name: str, value: str | None) -> str:
         return pieces[0]
     path = ""
     left = list(pieces)
-    for each in value.split(":"):
+    for part in value.split(":"):
         while left and "@@" not in left[0]:
             path += left.pop(0)
         if not left:
             raise cursor.make_error("Expected <type>:<spec>")
-        path += left.pop(0).replace("@@", each)
+        path += left.pop(0).replace("@@", part)
     return path
 
 
@@ -132,5 +132,5 @@ def _parse_rule(cursor: TokenCursor) -> Element:
         if name == "attribute":
             break
         others = ("ref", "tag") if name == "xpath" else ("xpath",)
-        eligible = [each for each in eligible if each not in others]
+        eligible = [candidate for candidate in eligible if candidate not in others]
     return Element(right, attributes)

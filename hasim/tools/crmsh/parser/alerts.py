@@ -18,19 +18,19 @@ def parse_alert(cursor: TokenCursor) -> Element:
     attributes = {"id": cursor.take_identifier()}
     attributes["path"] = cursor.expect(_PATH, "Expected path")[0]
     attributes |= cursor.take_description()
-    found: list[Element] = []
+    children: list[Element] = []
     recipients = 0
     while cursor.remaining:
         if cursor.next in _SETS:
-            found += parse_attribute_sets(cursor, _SETS, None, ("attributes", "meta", "to", "select"))
+            children += parse_attribute_sets(cursor, _SETS, None, ("attributes", "meta", "to", "select"))
         elif cursor.next == "select":
-            found += _parse_selection(cursor)
+            children += _parse_selection(cursor)
         elif cursor.accept_word("to"):
             recipients += 1
-            found.append(_parse_recipient(cursor, f"{attributes['id']}-recipient-{recipients}"))
+            children.append(_parse_recipient(cursor, f"{attributes['id']}-recipient-{recipients}"))
         else:
             raise cursor.make_error("Expected to")
-    return Element("alert", attributes, tuple(found))
+    return Element("alert", attributes, tuple(children))
 
 
 def _parse_selection(cursor: TokenCursor) -> list[Element]:

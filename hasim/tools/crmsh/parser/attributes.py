@@ -1,4 +1,4 @@
-"""Parses lists of name=value pairs and the sets of attributes that contain them."""
+"""Parses lists of name=value pairs and the attribute sets that contain them."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NAME = re.compile(r"([^:=]+)")
 
 
 def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
-    """An nvpair; the name of a role is converted to that of the schema."""
+    """Return an nvpair; the name of a role is converted to that of the schema."""
     if name in ("role", "target-role"):
         value = cursor.around.normalize_role(value)
     return Element("nvpair", {"name": name, "value": value})
@@ -27,27 +27,27 @@ def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
 def parse_pairs(
     cursor: TokenCursor, ends: Collection[str] = TERMINATORS, *, names: bool = True, empty: bool = True
 ) -> list[Element]:
-    """Parse pairs up to a word in `ends` or a word that is no pair.
+    """Parse pairs up to a word in `ends` or a word that is not a pair.
 
     `names` allows a name alone, which gives a pair without a value; `empty` allows an empty value after the equals
     sign.
     """
-    found: list[Element] = []
+    nvpairs: list[Element] = []
     while cursor.next is not None and cursor.keyword not in ends:
         if match := cursor.accept(_REFERENCE):
             name = {"name": match[2]} if match[2] is not None else {}
-            found.append(Element("nvpair", {"id-ref": match[1], **name}))
+            nvpairs.append(Element("nvpair", {"id-ref": match[1], **name}))
         elif match := cursor.accept(_WITH_ID):
-            found.append(Element("nvpair", {"id": match[1], "name": match[2] or match[1], "value": match[3]}))
+            nvpairs.append(Element("nvpair", {"id": match[1], "name": match[2] or match[1], "value": match[3]}))
         elif match := cursor.accept(_PAIR):
             if not empty and not match[2]:
                 raise cursor.make_error(f"Empty value for {match[1]} is not allowed")
-            found.append(make_nvpair(cursor, match[1], match[2]))
+            nvpairs.append(make_nvpair(cursor, match[1], match[2]))
         elif names and (match := cursor.accept(_NAME)):
-            found.append(Element("nvpair", {"name": match[1]}))
+            nvpairs.append(Element("nvpair", {"name": match[1]}))
         else:
             break
-    return found
+    return nvpairs
 
 
 def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> Element:
@@ -66,17 +66,17 @@ def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collecti
 
 def parse_implicit_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> list[Element]:
     """Parse a set whose introducing word was left out; an empty list if there is none."""
-    found = parse_attribute_set(cursor, word, tag, ends)
-    return [found] if found.attributes or found.children else []
+    nvset = parse_attribute_set(cursor, word, tag, ends)
+    return [nvset] if nvset.attributes or nvset.children else []
 
 
 def parse_attribute_sets(
     cursor: TokenCursor, tags: Mapping[str, str], implicit: str | None = None, ends: Collection[str] = TERMINATORS
 ) -> list[Element]:
     """Parse all following sets. `tags` has the XML tag for each word; the set of `implicit` may lack its word."""
-    found: list[Element] = []
+    nvsets: list[Element] = []
     if implicit is not None and cursor.keyword not in tags:
-        found += parse_implicit_set(cursor, implicit, tags[implicit], ends)
+        nvsets += parse_implicit_set(cursor, implicit, tags[implicit], ends)
     while (word := cursor.accept_word(*tags)) is not None:
-        found.append(parse_attribute_set(cursor, word, tags[word], ends))
-    return found
+        nvsets.append(parse_attribute_set(cursor, word, tags[word], ends))
+    return nvsets

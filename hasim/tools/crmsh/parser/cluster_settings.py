@@ -83,14 +83,14 @@ def parse_fencing_topology(cursor: TokenCursor) -> Element:
 
 def _parse_levels(levels: list[tuple[dict[str, str] | None, str]]) -> list[Element]:
     counts: Counter[str] = Counter()
-    found: list[Element] = []
+    children: list[Element] = []
     for target, devices in levels:
         named = target or {}
         name = next(iter(named.values()), "")
         counts[name] += 1
-        own = {"index": str(counts[name]), "devices": devices}
-        found.append(Element("fencing-level", named | own if "target" in named else own | named))
-    return found
+        attributes = {"index": str(counts[name]), "devices": devices}
+        children.append(Element("fencing-level", named | attributes if "target" in named else attributes | named))
+    return children
 
 
 def parse_tag(cursor: TokenCursor) -> Element:
@@ -130,6 +130,6 @@ def _get_keyword(cursor: TokenCursor, element: Element) -> str:
     known = cursor.around.tag_of(element.id)
     if known in DEFAULTS_TAGS:
         return known
-    names = {each.get("name") for each in element.all("nvpair")}
-    about_operations = any(each.tag == "op_expression" for each in element.walk())
+    names = {pair.get("name") for pair in element.all("nvpair")}
+    about_operations = any(descendant.tag == "op_expression" for descendant in element.walk())
     return "op_defaults" if about_operations or names <= set(cursor.around.schema.op_attributes) else "rsc_defaults"

@@ -39,10 +39,10 @@ def parse_location(cursor: TokenCursor) -> Element:
         if role is not None:
             attributes["role"] = cursor.around.normalize_role(role[1])
         return Element("rsc_location", attributes, tuple(children))
-    found = parse_rules(cursor)
-    if not found:
+    rules = parse_rules(cursor)
+    if not rules:
         raise cursor.make_error("expected <score>: <node> or <rule> [<rule> ...]")
-    return Element("rsc_location", attributes, (*children, *found))
+    return Element("rsc_location", attributes, (*children, *rules))
 
 
 def _parse_braced(cursor: TokenCursor) -> list[Element]:
@@ -92,7 +92,7 @@ def parse_ticket(cursor: TokenCursor) -> Element:
 def _parse_related(
     cursor: TokenCursor, tag: str, attributes: dict[str, str], suffix: str, names: tuple[str, ...]
 ) -> Element:
-    """The constraint on single resources if there are as many words as `names`, else on resource sets."""
+    """Parse a constraint on single resources if there is one word per name, else on resource sets."""
     if cursor.remaining == len(names):
         for name in names:
             attributes |= _parse_member(cursor, name, suffix)
@@ -110,9 +110,9 @@ def _parse_member(cursor: TokenCursor, name: str, suffix: str) -> dict[str, str]
     if suffix == "role":
         typed = cursor.around.normalize_role(typed)
     schema = cursor.around.schema
-    for each in schema.actions if suffix == "action" else schema.roles:
-        if each.lower() == typed.lower():
-            return {name: resource, f"{name}-{suffix}": each}
+    for candidate in schema.actions if suffix == "action" else schema.roles:
+        if candidate.lower() == typed.lower():
+            return {name: resource, f"{name}-{suffix}": candidate}
     if typed.isdigit():
         return {name: resource, f"{name}-instance": typed}
     raise cursor.make_error(f"Invalid {suffix} '{typed}' for '{resource}'")

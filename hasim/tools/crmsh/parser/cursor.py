@@ -1,4 +1,4 @@
-"""The reader of a statement's words (`TokenCursor`), its context, and the syntax error."""
+"""The token cursor, parse context and syntax error of the statement parser."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class StatementSyntaxError(Exception):
         self.word = word
         near = f" near <{word.text}>" if word is not None and word.text else ""
         place = f"syntax in {context}" if context else "syntax"
-        line = " ".join(each.text for each in words)
+        line = " ".join(word.text for word in words)
         super().__init__(f"{place}: {message}{near} parsing '{line}'")
 
 
@@ -40,7 +40,7 @@ def _return_none(_: str) -> Element | None:
 
 @dataclass
 class ParseContext:
-    """The context of a statement: everything outside of it that its meaning depends on."""
+    """The information outside a statement that parsing it depends on."""
 
     schema: CibSchema = field(default_factory=CibSchema)
     messages: DiagnosticList = field(default_factory=DiagnosticList)
@@ -59,7 +59,7 @@ class ParseContext:
     """Whether the statement was typed as a command; then properties and defaults must have values."""
 
     def normalize_role(self, role: str) -> str:
-        """The role's name in the schema: before 3.7 Promoted and Unpromoted become Master and Slave, with a warning."""
+        """Normalize a role. Before schema 3.7, Promoted and Unpromoted become Master and Slave, with a warning."""
         older = {"Promoted": "Master", "Unpromoted": "Slave"}.get(role)
         if older is None or self.schema.promoted_names:
             return role
@@ -70,14 +70,18 @@ class ParseContext:
         return older
 
     def resolve(self, word: str, tag: str, id_ref: str) -> str:
-        """The id of the set that an id-ref means: itself, or the first set in an object. The reference is recorded."""
+        """Resolve an id-ref to a set (an object resolves to its first set), and record the reference."""
         self.referenced[id_ref] = word
         return self.resolve_set(tag, id_ref)
 
     def resolve_set(self, tag: str, id_ref: str) -> str:
         """Like `resolve`, without recording the reference."""
         target = self.find(id_ref)
-        sets = [each for each in target.walk() if each is not target and each.tag == tag] if target else []
+        sets = (
+            [descendant for descendant in target.walk() if descendant is not target and descendant.tag == tag]
+            if target
+            else []
+        )
         if len(sets) > 1:
             self.messages.warning(f"{id_ref} contains more than one {tag}, using first")
         if sets and sets[0].id:
@@ -88,7 +92,7 @@ class ParseContext:
 
 
 class TokenCursor:
-    """Reads the words of one statement from left to right, and raises SyntaxFault at an unexpected one."""
+    """Reads the words of one statement from left to right, and raises StatementSyntaxError at an unexpected one."""
 
     def __init__(self, words: Sequence[Token], surroundings: ParseContext) -> None:
         self.words = list(words)
@@ -111,12 +115,12 @@ class TokenCursor:
         return len(self.words) - self.position
 
     def make_error(self, message: str, context: str | None = None) -> StatementSyntaxError:
-        """Make a SyntaxFault at the next word, for the caller to raise."""
+        """Make a StatementSyntaxError at the next word, for the caller to raise."""
         word = self.words[self.position] if self.remaining else None
         return StatementSyntaxError(message, self.words, word, self.words[0].text if context is None else context)
 
     def expect_words(self, least: int) -> None:
-        """Raise SyntaxFault if the statement has fewer words after its keyword."""
+        """Raise StatementSyntaxError if the statement has fewer words after its keyword."""
         if len(self.words) < least + 1:
             raise self.make_error(f"Expected at least {least} arguments")
 
@@ -142,7 +146,7 @@ class TokenCursor:
         return None
 
     def expect(self, pattern: re.Pattern[str], otherwise: str) -> re.Match[str]:
-        """Take the next word. Raises SyntaxFault with the text `otherwise` if it does not match."""
+        """Take the next word. Raises StatementSyntaxError with the text `otherwise` if it does not match."""
         match = self.accept(pattern)
         if match is None:
             raise self.make_error(otherwise)

@@ -22,19 +22,19 @@ def parse_resource_sets(cursor: TokenCursor, words: Sequence[Token], suffix: str
 
 
 def _split_brackets(words: Sequence[Token]) -> list[Token]:
-    """The words with brackets that touch a resource split off."""
-    found: list[Token] = []
+    """Return the words with brackets that touch a resource split off."""
+    tokens: list[Token] = []
     for word in words:
         text = word.text
         if len(text) > 1 and text[0] in _CLOSING:
             middle = word.start + 1
-            found += [Token(text[0], word.start, middle), Token(text[1:], middle, word.end)]
+            tokens += [Token(text[0], word.start, middle), Token(text[1:], middle, word.end)]
         elif len(text) > 1 and text[-1] in _CLOSING.values():
             middle = max(word.end - 1, word.start)
-            found += [Token(text[:-1], word.start, middle), Token(text[-1], middle, word.end)]
+            tokens += [Token(text[:-1], word.start, middle), Token(text[-1], middle, word.end)]
         else:
-            found.append(word)
-    return found
+            tokens.append(word)
+    return tokens
 
 
 class _ResourceSetParser:
@@ -112,9 +112,9 @@ class _ResourceSetParser:
         schema = self.cursor.around.schema
         if self.suffix == "role":
             typed = self.cursor.around.normalize_role(typed)
-        for each in schema.actions if self.suffix == "action" else schema.roles:
-            if each.lower() == typed.lower():
-                return each
+        for candidate in schema.actions if self.suffix == "action" else schema.roles:
+            if candidate.lower() == typed.lower():
+                return candidate
         raise self.make_error(f"Invalid {self.suffix} for {text}")
 
     def save(self) -> None:

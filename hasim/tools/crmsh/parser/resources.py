@@ -73,14 +73,14 @@ def _choose_provider(type_: str) -> str:
 
 
 def _parse_primitive_body(cursor: TokenCursor) -> list[Element]:
-    found: list[Element] = []
+    children: list[Element] = []
     if cursor.remaining and cursor.keyword not in (*_PRIMITIVE_SETS, "operations", "op"):
-        found += parse_implicit_set(cursor, "params", "instance_attributes")
+        children += parse_implicit_set(cursor, "params", "instance_attributes")
     while cursor.keyword in (*_PRIMITIVE_SETS, "operations", "op"):
         if cursor.keyword in ("operations", "op"):
-            found.append(_parse_operations(cursor))
-        found += parse_attribute_sets(cursor, _PRIMITIVE_SETS)
-    return found
+            children.append(_parse_operations(cursor))
+        children += parse_attribute_sets(cursor, _PRIMITIVE_SETS)
+    return children
 
 
 def _parse_operations(cursor: TokenCursor) -> Element:
@@ -100,19 +100,19 @@ def _parse_operations(cursor: TokenCursor) -> Element:
 def _parse_operation(cursor: TokenCursor) -> Element:
     attributes = {"name": cursor.take_identifier()}
     listed = parse_pairs(cursor)
-    if not any(each.get("name") == "interval" for each in listed):
+    if not any(pair.get("name") == "interval" for pair in listed):
         listed.append(Element("nvpair", {"name": "interval", "value": "0"}))
     parameters: list[Element] = []
-    for each in listed:
-        name = each.get("name") or ""
+    for pair in listed:
+        name = pair.get("name") or ""
         if name.lower() not in cursor.around.schema.op_attributes:
-            parameters.append(each)
+            parameters.append(pair)
         elif parameters:
             raise cursor.make_error(f"Attribute order error: {name} must appear before any instance attribute")
         else:
-            attributes[name] = each.get("value") or ""
-    own = [Element("instance_attributes", {}, tuple(parameters))] if parameters else []
-    return Element("op", attributes, (*own, *parse_attribute_sets(cursor, _OPERATION_SETS, "op_params")))
+            attributes[name] = pair.get("value") or ""
+    nvsets = [Element("instance_attributes", {}, tuple(parameters))] if parameters else []
+    return Element("op", attributes, (*nvsets, *parse_attribute_sets(cursor, _OPERATION_SETS, "op_params")))
 
 
 def parse_clone(cursor: TokenCursor) -> Element:
@@ -143,37 +143,37 @@ def parse_group(cursor: TokenCursor) -> Element:
         members.append(member)
     attributes |= cursor.take_description()
     sets = parse_attribute_sets(cursor, _SETS, "params")
-    return Element("group", attributes, (*sets, *(Element(REFERENCE_TAG, {"id": each}) for each in members)))
+    return Element("group", attributes, (*sets, *(Element(REFERENCE_TAG, {"id": member}) for member in members)))
 
 
 def parse_bundle(cursor: TokenCursor) -> Element:
     """``bundle ID docker|rkt ... [network ...] [storage ...] [primitive ID] [meta ...]``."""
     attributes = {"id": cursor.take_identifier()} | cursor.take_description()
-    found: list[Element] = []
+    children: list[Element] = []
     while cursor.keyword in (*_BUNDLE_PARTS, "meta"):
         part = cursor.take().lower()
         if part == "meta":
-            found.append(parse_attribute_set(cursor, "meta", "meta_attributes", ("network", "storage", "primitive")))
+            children.append(parse_attribute_set(cursor, "meta", "meta_attributes", ("network", "storage", "primitive")))
         elif part == "primitive":
-            found.append(_parse_bundled_primitive(cursor))
+            children.append(_parse_bundled_primitive(cursor))
         else:
-            _merge_part(found, _parse_bundle_part(cursor, part))
-    return Element("bundle", attributes, tuple(found))
+            _merge_part(children, _parse_bundle_part(cursor, part))
+    return Element("bundle", attributes, tuple(children))
 
 
 def _parse_bundled_primitive(cursor: TokenCursor) -> Element:
     listed = parse_pairs(cursor, _BUNDLE_ENDS)
     if len(listed) != 1 or listed[0].get("value"):
-        given = ", ".join(f"{each.get('name')}={each.get('value') or ''}" for each in listed)
+        given = ", ".join(f"{pair.get('name')}={pair.get('value') or ''}" for pair in listed)
         raise cursor.make_error(f"Expected primitive reference, got {given}")
     return Element(REFERENCE_TAG, {"id": listed[0].get("name") or ""})
 
 
 def _parse_bundle_part(cursor: TokenCursor, tag: str) -> Element:
     part = Element(tag)
-    for each in parse_pairs(cursor, _BUNDLE_ENDS):
-        name = each.get("name") or ""
-        value = {name: each.get("value") or ""}
+    for pair in parse_pairs(cursor, _BUNDLE_ENDS):
+        name = pair.get("name") or ""
+        value = {name: pair.get("value") or ""}
         if name in _MAPPINGS:
             part = part.with_child(Element(name))
         elif part.children:
@@ -184,14 +184,14 @@ def _parse_bundle_part(cursor: TokenCursor, tag: str) -> Element:
     return part
 
 
-def _merge_part(found: list[Element], part: Element) -> None:
+def _merge_part(children: list[Element], part: Element) -> None:
     """Add a part of a bundle; if it was already there, both are merged into one at the later place."""
-    for index, present in enumerate(found):
+    for index, present in enumerate(children):
         if present.tag == part.tag:
-            del found[index]
+            del children[index]
             part = Element(part.tag, {**present.attributes, **part.attributes}, present.children + part.children)
             break
-    found.append(part)
+    children.append(part)
 
 
 def parse_monitor(cursor: TokenCursor) -> Element:
@@ -199,7 +199,7 @@ def parse_monitor(cursor: TokenCursor) -> Element:
     attributes = {"name": "monitor"}
     resource, role = parse_value_and_suffix(cursor)
     if role:
-        known = {each.lower(): each for each in cursor.around.schema.roles}
+        known = {candidate.lower(): candidate for candidate in cursor.around.schema.roles}
         if role.lower() not in known and not role.isdigit():
             raise cursor.make_error(f"Invalid role '{role}' for resource '{resource}'")
         attributes["instance" if role.isdigit() else "role"] = known.get(role.lower(), role)

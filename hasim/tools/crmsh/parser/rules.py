@@ -20,10 +20,10 @@ _RANGE = ("start", "end")
 
 def parse_rules(cursor: TokenCursor) -> list[Element]:
     """Parse all following rules."""
-    found: list[Element] = []
+    rules: list[Element] = []
     while cursor.accept_word("rule"):
-        found.append(_parse_rule(cursor))
-    return found
+        rules.append(_parse_rule(cursor))
+    return rules
 
 
 def _parse_rule(cursor: TokenCursor) -> Element:
@@ -100,8 +100,8 @@ def _parse_named_pairs(cursor: TokenCursor, names: tuple[str, ...], least: int) 
 
 
 def _parse_date_fields(attributes: dict[str, str], tag: str, pairs: list[tuple[str, str]]) -> Element:
-    own = {name: value for name, value in pairs if name in _RANGE}
+    range_fields = {name: value for name, value in pairs if name in _RANGE}
     if {name for name, _ in pairs} == set(_RANGE):
-        return Element("date_expression", attributes | own)
+        return Element("date_expression", attributes | range_fields)
     fields = {name: value for name, value in pairs if name not in _RANGE}
-    return Element("date_expression", attributes | own, (Element(tag, fields),))
+    return Element("date_expression", attributes | range_fields, (Element(tag, fields),))

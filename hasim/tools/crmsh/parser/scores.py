@@ -18,13 +18,13 @@ def _parse_number(score: str) -> str | None:
 
 
 def parse_score(score: str) -> dict[str, str]:
-    """The attribute for a score: ``score``, or ``score-attribute`` if it is the name of a node attribute."""
+    """Return the attribute for a score: ``score``, or ``score-attribute`` if it is the name of a node attribute."""
     number = _WORDS.get(score.lower()) or _parse_number(score)
     return {"score": number} if number is not None else {"score-attribute": score}
 
 
 def parse_order_kind(cursor: TokenCursor, score: str) -> dict[str, str]:
-    """The attribute for the kind or score of an order constraint; a score becomes a kind, except in crmsh of 1.1."""
+    """Parse the kind or score of an order constraint. A score becomes a kind, except in dialect 1.1."""
     number = _parse_number(score)
     if number is not None and cursor.around.dialect.has_crmsh_2:
         return {"score": number}

@@ -47,21 +47,21 @@ KEYWORDS = tuple(_STATEMENTS)
 """The first words of statements."""
 
 
-def parse_line(line: str, around: ParseContext) -> Element:
-    """Parse a line. Raises SyntaxFault, or QuoteError for an unclosed quote."""
+def parse_line(line: str, context: ParseContext) -> Element:
+    """Parse a line. Raises StatementSyntaxError, or QuoteError for an unclosed quote."""
     if line.startswith("xml"):
-        return parse_words([Token(text) for text in line.split()], around)
-    return parse_words(tokenize(line), around)
+        return parse_words([Token(text) for text in line.split()], context)
+    return parse_words(tokenize(line), context)
 
 
-def parse_words(words: Sequence[Token], around: ParseContext) -> Element:
-    """Parse the words of a statement, the first of which is its keyword. Raises SyntaxFault."""
+def parse_words(words: Sequence[Token], context: ParseContext) -> Element:
+    """Parse the words of a statement, the first of which is its keyword. Raises StatementSyntaxError."""
     keyword = words[0].text.lower() if words else ""
     typed = [Token(keyword, words[0].start, words[0].end), *words[1:]] if words else []
     if keyword not in _STATEMENTS:
         raise StatementSyntaxError("Unknown command", typed, typed[0] if typed else None, "")
     least, read = _STATEMENTS[keyword]
-    cursor = TokenCursor(typed, around)
+    cursor = TokenCursor(typed, context)
     cursor.expect_words(least)
     cursor.take()
     element = read(cursor)

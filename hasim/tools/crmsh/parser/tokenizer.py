@@ -1,4 +1,4 @@
-"""Splitting a text into lines and words; each word has its position in the line.
+"""Splitting a string into lines and words; each word has its position in the line.
 
 A line that ends with a backslash continues in the next one. Words are separated by white space and quoted as in a POSIX
 shell: single quotes keep everything, double quotes let a backslash protect a quote or a backslash, and outside of
@@ -28,7 +28,7 @@ class Token:
 
 
 def split_logical_lines(text: str) -> list[str]:
-    """The lines of a text, with continued lines joined, and outer white space and empty lines removed."""
+    """Return the lines of a string, with continued lines joined, and outer white space and empty lines removed."""
     lines: list[str] = []
     begun = ""
     for physical in text.split("\n"):
@@ -43,7 +43,7 @@ def split_logical_lines(text: str) -> list[str]:
 
 
 def tokenize(line: str) -> list[Token]:
-    """The words of a line. Raises QuoteError for an unclosed quote or a backslash at the end."""
+    """Return the words of a line. Raises QuoteError for an unclosed quote or a backslash at the end."""
     words: list[Token] = []
     position = 0
     while position < len(line):

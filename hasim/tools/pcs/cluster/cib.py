@@ -28,7 +28,7 @@ _OLDER = (
 
 
 def _parse_arguments(words: list[str], names: tuple[str, ...]) -> tuple[str, dict[str, str]]:
-    """The file name, and the options among these names, that the words contain."""
+    """Return the file name, and the options among these names, that the words contain."""
     if len(words) > 2:
         raise PcsUsageError
     name, options = "", {}
@@ -48,15 +48,15 @@ def show_cib(run: Invocation, words: list[str]) -> None:
     """Show the CIB, or save it to a file."""
     name, options = _parse_arguments(words, ("scope",))
     scope = _get_scope(run, options)
-    whole = run.cib
+    cib = run.cib
     if scope in ("", "cib"):
-        text = whole.text()
+        text = cib.text()
     elif scope == "configuration":
-        text = write_xml(whole.configuration)
-    elif whole.configuration.first(scope) is None:
+        text = write_xml(cib.configuration)
+    elif cib.configuration.first(scope) is None:
         raise PcsError(f"unable to get cib, scope '{scope}' not present in cib")
     else:
-        text = write_xml(whole.section(scope))
+        text = write_xml(cib.section(scope))
     if not name:
         run.context.out(text)
         return
@@ -64,7 +64,7 @@ def show_cib(run: Invocation, words: list[str]) -> None:
 
 
 def _get_scope(run: Invocation, options: dict[str, str]) -> str:
-    """The section that `scope=` or `--config` asks for; empty for the whole CIB."""
+    """Return the section that `scope=` or `--config` asks for; empty for the whole CIB."""
     if "--config" in run.options and "scope" in options:
         raise PcsError("Cannot use both scope and --config")
     if "--config" in run.options:
@@ -103,14 +103,14 @@ def _read(run: Invocation, name: str) -> Cib:
 
 
 def _push(run: Invocation, new: Cib, scope: str) -> None:
-    """Replace the CIB, or only one of its sections; raises Failure if the new CIB has an older version."""
+    """Replace the CIB, or only one of its sections; raises PcsError if the new CIB has an older version."""
     now = run.cib
     if not scope:
         if new.version[:2] < now.version[:2]:
             raise PcsError(_OLDER)
         run.store(new)
         return
-    if not any(each.tag == scope for each in new.root.walk()):
+    if not any(element.tag == scope for element in new.root.walk()):
         raise PcsError(f"unable to push cib, scope '{scope}' not present in new cib")
     element = new.configuration if scope == "configuration" else new.section(scope)
     run.store(now.with_section(element))
@@ -119,15 +119,15 @@ def _push(run: Invocation, new: Cib, scope: str) -> None:
 def _push_difference(run: Invocation, old: Cib, new: Cib) -> None:
     """Store the sections in which the two CIBs differ.
 
-    Raises Unsupported if such a section of the present CIB differs from the old one.
+    Raises Unsupported if such a section of the current CIB differs from the old one.
     """
     now, changed = run.cib, run.cib
-    names = dict.fromkeys(each.tag for each in (*old.configuration.children, *new.configuration.children))
+    names = dict.fromkeys(section.tag for section in (*old.configuration.children, *new.configuration.children))
     for name in names:
-        one, other = old.section(name), new.section(name)
-        if one == other:
+        first, other = old.section(name), new.section(name)
+        if first == other:
             continue
-        if now.section(name) != one:
+        if now.section(name) != first:
             raise Unsupported(f"pcs cluster cib-push: a difference in a section that has changed since ({name})")
         changed = changed.with_section(other)
     if changed is now:

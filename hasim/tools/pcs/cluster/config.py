@@ -19,7 +19,7 @@ from hasim.tools.pcs.cluster.corosync_conf import (
 )
 from hasim.tools.pcs.cluster.corosync_reader import PATH, load_corosync_conf
 from hasim.tools.pcs.cluster.corosync_validation import KINDS, check_crypto, check_options
-from hasim.tools.pcs.cluster.state import require_stopped, run_on_node
+from hasim.tools.pcs.cluster.lifecycle import require_stopped, run_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -35,15 +35,15 @@ Options = dict[str, str]
 
 
 def read_conf(run: Invocation) -> ConfSection:
-    """The configuration of this node, or the file that `--corosync_conf` names; raises Failure if it does not exist."""
+    """Read this node's corosync.conf or the `--corosync_conf` file. Raises PcsError if it does not exist."""
     if run.on_file and "--corosync_conf" not in run.options:
         raise PcsError("Specified option '-f' is not supported in this command")
     name = run.options.get("--corosync_conf", PATH)
     if not run.context.files.exists(run.context.resolve_path(name)):
         raise PcsError(f"Unable to read Corosync configuration '{name}': No such file or directory: '{name}'")
-    found = load_corosync_conf(run)
-    assert found is not None
-    return found
+    conf = load_corosync_conf(run)
+    assert conf is not None
+    return conf
 
 
 def _map_unchanged(kind: str) -> dict[str, str]:
@@ -55,7 +55,7 @@ def _map_prefixed(kind: str) -> dict[str, str]:
 
 
 def _group_options(tree: ConfSection) -> dict[str, Options]:
-    """The options grouped and named as pcs does."""
+    """Return the options grouped and named as pcs does."""
     knet = get_transport(tree) == "knet"
     return {
         "transport": get_options(tree, "totem", _map_unchanged("knet transport" if knet else "udp/udpu transport")),
@@ -67,23 +67,23 @@ def _group_options(tree: ConfSection) -> dict[str, Options]:
 
 
 def get_links(tree: ConfSection) -> dict[str, Options]:
-    """Link number -> the options of the link."""
+    """Map link numbers to their options."""
     knet = get_transport(tree) == "knet"
     names = {theirs: ours for ours, theirs in LINK_NAMES.items()} if knet else _map_unchanged("udp link")
-    found: dict[str, Options] = {}
+    links: dict[str, Options] = {}
     for totem in tree.all("totem"):
-        for each in totem.all("interface"):
-            number = each.keys.get("linknumber", "0")
-            options = found.setdefault(number, {})
-            options |= {names[key]: value for key, value in each.keys.items() if key in names}
+        for interface in totem.all("interface"):
+            number = interface.keys.get("linknumber", "0")
+            options = links.setdefault(number, {})
+            options |= {names[key]: value for key, value in interface.keys.items() if key in names}
             options |= {"linknumber": number} if knet else {}
             if "broadcast" in options:
                 options["broadcast"] = "1"
-    return found
+    return links
 
 
 def _get_totem_options(tree: ConfSection, name: str) -> str:
-    return next((each.keys[name] for each in reversed(tree.all("totem")) if name in each.keys), "")
+    return next((totem.keys[name] for totem in reversed(tree.all("totem")) if name in totem.keys), "")
 
 
 def _get_addresses(node: ConfSection) -> dict[str, str]:
@@ -100,7 +100,7 @@ def show(run: Invocation, words: list[str]) -> None:
         known = format_quoted_list(_FORMATS)
         raise PcsUsageError(f"Unknown value '{form}' for '--output-format' option. Supported values are: {known}")
     tree = read_conf(run)
-    device = next((each for quorum in tree.all("quorum") for each in quorum.all("device")), None)
+    device = next((device for quorum in tree.all("quorum") for device in quorum.all("device")), None)
     if form == "cmd":
         if device is not None:
             run.warn("Quorum device configuration detected but not yet supported by this command.")
@@ -145,7 +145,7 @@ def _format_text(tree: ConfSection, device: ConfSection | None) -> list[str]:
 
 
 def _get_device_options(device: ConfSection) -> tuple[Options, Options, Options]:
-    """The options of the quorum device's model, its general options, and its heuristics."""
+    """Return the options of the quorum device's model, its general options, and its heuristics."""
     generic = {name: value for name, value in device.keys.items() if name != "model"}
     model = device.first(device.keys.get("model", ""))
     return dict(model.keys), generic, dict(device.first("heuristics").keys)
@@ -154,9 +154,9 @@ def _get_device_options(device: ConfSection) -> tuple[Options, Options, Options]
 def _format_commands(tree: ConfSection) -> list[str]:
     parts = _group_options(tree)
     lines = [f"pcs cluster setup {_get_totem_options(tree, 'cluster_name')}"]
-    for node in sorted(list_node_sections(tree), key=lambda each: each.keys.get("nodeid", "")):
+    for node in sorted(list_node_sections(tree), key=lambda node_section: node_section.keys.get("nodeid", "")):
         lines.append(
-            " ".join([f"  {get_node_name(node)}", *(f"addr={each}" for each in _get_addresses(node).values())])
+            " ".join([f"  {get_node_name(node)}", *(f"addr={address}" for address in _get_addresses(node).values())])
         )
     lines += ["  transport", f"  {get_transport(tree)}", *indent_lines(_format_words(parts["transport"]))]
     for _, options in sorted(get_links(tree).items()):
@@ -174,10 +174,10 @@ def _format_words(options: Mapping[str, str], keyword: str = "") -> list[str]:
 
 def _format_json(tree: ConfSection, device: ConfSection | None) -> dict[str, object]:
     parts = _group_options(tree)
-    told: dict[str, object] | None = None
+    device_data: dict[str, object] | None = None
     if device is not None:
         model, generic, heuristics = _get_device_options(device)
-        told = {
+        device_data = {
             "model": device.keys.get("model", ""),
             "model_options": model,
             "generic_options": generic,
@@ -191,16 +191,17 @@ def _format_json(tree: ConfSection, device: ConfSection | None) -> dict[str, obj
         "transport_options": parts["transport"],
         "compression_options": parts["compression"],
         "crypto_options": parts["crypto"],
-        "nodes": [_describe_node(each) for each in list_node_sections(tree)],
+        "nodes": [_describe_node(node_section) for node_section in list_node_sections(tree)],
         "links_options": get_links(tree),
         "quorum_options": parts["quorum"],
-        "quorum_device": told,
+        "quorum_device": device_data,
     }
 
 
 def _describe_node(node: ConfSection) -> dict[str, object]:
     addresses = [
-        {"addr": each, "link": number, "type": _get_address_type(each)} for number, each in _get_addresses(node).items()
+        {"addr": address, "link": number, "type": _get_address_type(address)}
+        for number, address in _get_addresses(node).items()
     ]
     return {"name": get_node_name(node), "nodeid": node.keys.get("nodeid"), "addrs": addresses}
 
@@ -217,14 +218,18 @@ def _get_address_type(address: str) -> str:
 )
 def update(run: Invocation, words: list[str]) -> None:
     """Change options of Corosync on all nodes; an empty value takes one away."""
-    found = group_by_keyword(words, ("transport", "compression", "crypto", "totem"))
-    if "" in found:
+    groups = group_by_keyword(words, ("transport", "compression", "crypto", "totem"))
+    if "" in groups:
         raise PcsUsageError
-    given = {name: parse_assignments([word for each in found.get(name, []) for word in each]) for name in _NAMES}
+    given = {
+        name: parse_assignments([word for word_list in groups.get(name, []) for word in word_list]) for name in _NAMES
+    }
     tree = read_conf(run)
     _check(run, tree, given)
     run.raise_if_failed()
-    require_stopped(run, "cluster config update", [get_node_name(each) for each in list_node_sections(tree)])
+    require_stopped(
+        run, "cluster config update", [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    )
     changed = set_section_options(tree, "totem", given["totem"])
     for name in ("transport", "compression", "crypto"):
         prefix = _PREFIXES.get(name, "")
@@ -255,13 +260,13 @@ def _check(run: Invocation, tree: ConfSection, given: Mapping[str, Options]) -> 
 def push(run: Invocation, tree: ConfSection, *, stopped: bool = False, nodes: Sequence[str] | None = None) -> None:
     """Write the changed configuration to the file that `--corosync_conf` names, or to all nodes.
 
-    With `stopped`, an error ends the run if Corosync runs on one of them.
+    With `stopped`, abort if Corosync runs on one of them.
     """
     named = run.options.get("--corosync_conf")
     if named is not None:
         run.context.files.write(run.context.resolve_path(named), format_conf(tree))
         return
-    chosen = nodes if nodes is not None else [get_node_name(each) for each in list_node_sections(tree)]
+    chosen = nodes if nodes is not None else [get_node_name(node_section) for node_section in list_node_sections(tree)]
     if stopped:
         _check_stopped(run, chosen)
     run.err("Sending updated corosync.conf to nodes...")

@@ -35,20 +35,24 @@ _LINKS = 8
 
 
 def format_conf(tree: ConfSection) -> str:
-    """The text of the file."""
+    """Return the text of the file."""
     return "\n".join(_format_section(tree)) + "\n"
 
 
 def _format_section(section: ConfSection) -> list[str]:
     lines = [f"{name}: {value}" for name, value in section.keys.items()]
-    for index, each in enumerate(section.sections):
+    for index, subsection in enumerate(section.sections):
         lines += [""] if lines or index else []
-        lines += [f"{each.name} {{", *(f"    {line}" if line else "" for line in _format_section(each)), "}"]
+        lines += [
+            f"{subsection.name} {{",
+            *(f"    {line}" if line else "" for line in _format_section(subsection)),
+            "}",
+        ]
     return lines
 
 
 def set_options(section: ConfSection, options: Mapping[str, str]) -> ConfSection:
-    """The section with these options; an empty value deletes one."""
+    """Return the section with these options; an empty value deletes one."""
     keys = dict(section.keys)
     for name, value in sorted(options.items()):
         if value:
@@ -59,22 +63,24 @@ def set_options(section: ConfSection, options: Mapping[str, str]) -> ConfSection
 
 
 def set_section_options(tree: ConfSection, name: str, options: Mapping[str, str]) -> ConfSection:
-    """The file with these options only in the last section of this name; a missing section is added at the end."""
-    found = tree.all(name)
-    if not found:
+    """Set options in the last section of this name and remove them from the others; add the section if missing."""
+    sections = tree.all(name)
+    if not sections:
         return replace(tree, sections=(*tree.sections, set_options(ConfSection(name), options)))
-    gone = dict.fromkeys(options, "")
+    removals = dict.fromkeys(options, "")
     changed = tuple(
-        set_options(each, options if each is found[-1] else gone) if each.name == name else each
-        for each in tree.sections
+        set_options(subsection, options if subsection is sections[-1] else removals)
+        if subsection.name == name
+        else subsection
+        for subsection in tree.sections
     )
     return replace(tree, sections=changed)
 
 
 def remove_empty_sections(tree: ConfSection) -> ConfSection:
-    """The file without empty sections."""
-    inner = tuple(remove_empty_sections(each) for each in tree.sections)
-    return replace(tree, sections=tuple(each for each in inner if not _is_empty(each)))
+    """Return the file without empty sections."""
+    inner = tuple(remove_empty_sections(subsection) for subsection in tree.sections)
+    return replace(tree, sections=tuple(subsection for subsection in inner if not _is_empty(subsection)))
 
 
 def _is_empty(section: ConfSection) -> bool:
@@ -84,44 +90,47 @@ def _is_empty(section: ConfSection) -> bool:
 
 
 def get_options(tree: ConfSection, name: str, known: Mapping[str, str]) -> dict[str, str]:
-    """The options in all sections of this name. `known` maps keys of the file to the names that pcs uses."""
-    return {known[key]: value for each in tree.all(name) for key, value in each.keys.items() if key in known}
+    """Return the options in all sections of this name. `known` maps keys of the file to the names that pcs uses."""
+    return {
+        known[key]: value for subsection in tree.all(name) for key, value in subsection.keys.items() if key in known
+    }
 
 
 def get_transport(tree: ConfSection) -> str:
-    """The transport of the cluster; knet if the file names none."""
-    return next((each.keys["transport"] for each in reversed(tree.all("totem")) if "transport" in each.keys), "knet")
+    """Return the transport of the cluster; knet if the file names none."""
+    return next((totem.keys["transport"] for totem in reversed(tree.all("totem")) if "transport" in totem.keys), "knet")
 
 
 def list_node_sections(tree: ConfSection) -> list[ConfSection]:
-    """The `node` sections of the file."""
-    return [node for each in tree.all("nodelist") for node in each.all("node")]
+    """Return the `node` sections of the file."""
+    return [node for nodelist in tree.all("nodelist") for node in nodelist.all("node")]
 
 
 def get_node_name(node: ConfSection) -> str:
-    """The name in a `node` section; empty if it has none."""
+    """Return the name in a `node` section; empty if it has none."""
     return node.keys.get("name", "")
 
 
 def list_used_links(tree: ConfSection) -> list[str]:
-    """The numbers of the links for which nodes have an address, as text."""
+    """Return the numbers of the links for which nodes have an address, as text."""
     return [
         str(number)
         for number in range(_LINKS)
-        if any(f"ring{number}_addr" in each.keys for each in list_node_sections(tree))
+        if any(f"ring{number}_addr" in node_section.keys for node_section in list_node_sections(tree))
     ]
 
 
 def update_two_node(tree: ConfSection) -> ConfSection:
-    """The file with `two_node` set if there are two nodes, no tie breaker and no quorum device, else without it."""
+    """Set `two_node` if there are two nodes, no tie breaker and no quorum device; otherwise remove it."""
     quorum = tree.all("quorum")
-    tie_breaker = any(each.keys.get("auto_tie_breaker") == "1" for each in quorum)
-    device = any(each.all("device") for each in quorum)
+    tie_breaker = any(section.keys.get("auto_tie_breaker") == "1" for section in quorum)
+    device = any(section.all("device") for section in quorum)
     if len(list_node_sections(tree)) == 2 and not tie_breaker and not device:
         return set_section_options(tree, "quorum", {"two_node": "1"})
     return replace(
         tree,
         sections=tuple(
-            set_options(each, {"two_node": ""}) if each.name == "quorum" else each for each in tree.sections
+            set_options(subsection, {"two_node": ""}) if subsection.name == "quorum" else subsection
+            for subsection in tree.sections
         ),
     )

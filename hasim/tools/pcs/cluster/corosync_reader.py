@@ -13,9 +13,9 @@ PATH = "/etc/corosync/corosync.conf"
 
 
 def load_corosync_conf(run: Invocation) -> ConfSection | None:
-    """The parsed configuration file of this node, or the one that `--corosync_conf` names; None if this node has none.
+    """Parse this node's corosync.conf or the `--corosync_conf` file; return None if this node has none.
 
-    Raises Failure if the named file does not exist, or if the file cannot be parsed.
+    Raises PcsError if the named file does not exist, or if the file cannot be parsed.
     """
     path = run.context.resolve_path(run.options.get("--corosync_conf", PATH))
     if run.on_file and "--corosync_conf" not in run.options:
@@ -32,18 +32,21 @@ def load_corosync_conf(run: Invocation) -> ConfSection | None:
 
 
 def list_corosync_nodes(run: Invocation) -> list[str]:
-    """The names of the nodes in the file, in its order; none if it cannot be read."""
+    """Return the names of the nodes in the file, in its order; none if it cannot be read."""
     try:
-        found = load_corosync_conf(run)
+        conf = load_corosync_conf(run)
     except PcsError:
         return []
-    if found is None:
+    if conf is None:
         return []
-    return [each.keys.get("name") or each.keys.get("ring0_addr", "") for each in found.first("nodelist").all("node")]
+    return [
+        node_section.keys.get("name") or node_section.keys.get("ring0_addr", "")
+        for node_section in conf.first("nodelist").all("node")
+    ]
 
 
 def get_cluster_name(run: Invocation) -> str:
-    """The cluster's name in the file, or else in the cluster properties."""
-    found = load_corosync_conf(run)
-    name = found.first("totem").keys.get("cluster_name", "") if found is not None else ""
+    """Return the cluster's name in the file, or else in the cluster properties."""
+    conf = load_corosync_conf(run)
+    name = conf.first("totem").keys.get("cluster_name", "") if conf is not None else ""
     return name or get_value(run.cib.crm_config, "cluster_property_set", "cluster-name")

@@ -16,12 +16,12 @@ _NUMBER = re.compile(r"\d+")
 
 
 def _make_choice_type(*values: str) -> Kind:
-    """A kind of value: one of these."""
+    """Create an option type that accepts one of these values."""
     return (lambda value: value in values), format_quoted_list(values)
 
 
 def _make_number_type(low: int, high: int | None, hint: str) -> Kind:
-    """A kind of value: an integer between these limits."""
+    """Create an option type that accepts an integer within these limits."""
 
     def is_valid(value: str) -> bool:
         return _NUMBER.fullmatch(value) is not None and int(value) >= low and (high is None or int(value) <= high)

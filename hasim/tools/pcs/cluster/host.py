@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.tools.pcs.cluster.state import require_node, run_on_node
+from hasim.tools.pcs.cluster.lifecycle import require_node, run_on_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation

@@ -19,7 +19,7 @@ from hasim.tools.pcs.cluster.corosync_conf import (
     set_options,
 )
 from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings
-from hasim.tools.pcs.cluster.state import require_node, require_stopped
+from hasim.tools.pcs.cluster.lifecycle import require_node, require_stopped
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -28,9 +28,9 @@ _MOST = 8
 
 
 def _parse_arguments(words: list[str]) -> tuple[dict[str, str], dict[str, str]]:
-    """The addresses (node -> address) and the options of the link."""
-    found = group_by_keyword(words, ("options",), repeat=False)
-    return parse_assignments(found.get("", [[]])[0]), parse_assignments(found.get("options", [[]])[0])
+    """Return the addresses (node -> address) and the options of the link."""
+    groups = group_by_keyword(words, ("options",), repeat=False)
+    return parse_assignments(groups.get("", [[]])[0]), parse_assignments(groups.get("options", [[]])[0])
 
 
 @command(
@@ -56,8 +56,10 @@ def add(run: Invocation, words: list[str]) -> None:
     else:
         _check_new(run, tree, addresses, options, used)
     run.raise_if_failed()
-    require_stopped(run, "cluster link add", [get_node_name(each) for each in list_node_sections(tree)])
-    number = options.get("linknumber") or next(str(each) for each in range(_MOST) if str(each) not in used)
+    require_stopped(run, "cluster link add", [get_node_name(node_section) for node_section in list_node_sections(tree)])
+    number = options.get("linknumber") or next(
+        str(candidate) for candidate in range(_MOST) if str(candidate) not in used
+    )
     changed = _set_addresses(tree, number, addresses)
     if set(options) - {"linknumber"}:
         changed = _set_link_options(changed, number, {**options, "linknumber": number})
@@ -67,7 +69,7 @@ def add(run: Invocation, words: list[str]) -> None:
 def _check_new(
     run: Invocation, tree: ConfSection, addresses: Mapping[str, str], options: Mapping[str, str], used: list[str]
 ) -> None:
-    names = {get_node_name(each) for each in list_node_sections(tree)}
+    names = {get_node_name(node_section) for node_section in list_node_sections(tree)}
     for name in sorted(names - set(addresses)):
         run.error(f"1 address must be specified for a node, 0 addresses specified for node '{name}'")
     _check_addresses(run, addresses, names, _list_addresses(list_node_sections(tree)))
@@ -78,8 +80,8 @@ def _check_new(
 
 
 def _list_addresses(nodes: Iterable[ConfSection]) -> set[str]:
-    """All addresses of these nodes."""
-    return {value for each in nodes for key, value in each.keys.items() if key.startswith("ring")}
+    """Return all addresses of these nodes."""
+    return {value for node_section in nodes for key, value in node_section.keys.items() if key.startswith("ring")}
 
 
 def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], taken: set[str]) -> None:
@@ -89,13 +91,15 @@ def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], t
     empty = sorted(name for name, address in new.items() if not address)
     if empty:
         run.error(
-            f"Empty address set for node{'s' * (len(empty) > 1)} {format_quoted_list(empty)}, an address cannot be empty"
+            f"Empty address set for node{'s' * (len(empty) > 1)} "
+            f"{format_quoted_list(empty)}, an address cannot be empty"
         )
     again = taken & set(new.values())
     if again:
         plural = len(again) > 1
         run.error(
-            f"Node address{'es' * plural} {format_quoted_list(again)} {'are' if plural else 'is'} already used by existing "
+            f"Node address{'es' * plural} {format_quoted_list(again)} "
+            f"{'are' if plural else 'is'} already used by existing "
             f"nodes; please, use other address{'es' * plural}"
         )
     doubled = [address for address, count in Counter(new.values()).items() if count > 1 and address]
@@ -104,16 +108,22 @@ def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], t
 
 
 def _update_nodes(tree: ConfSection, change: Mapping[str, Mapping[str, str]]) -> ConfSection:
-    """The file with changed options of nodes; `change` maps a node's name to its options."""
+    """Return the file with changed options of nodes; `change` maps a node's name to its options."""
 
     def changed(node: ConfSection) -> ConfSection:
         return set_options(node, change.get(get_node_name(node), {}))
 
     lists = tuple(
-        replace(each, sections=tuple(changed(one) if one.name == "node" else one for one in each.sections))
-        if each.name == "nodelist"
-        else each
-        for each in tree.sections
+        replace(
+            subsection,
+            sections=tuple(
+                changed(node_section) if node_section.name == "node" else node_section
+                for node_section in subsection.sections
+            ),
+        )
+        if subsection.name == "nodelist"
+        else subsection
+        for subsection in tree.sections
     )
     return replace(tree, sections=lists)
 
@@ -123,19 +133,21 @@ def _set_addresses(tree: ConfSection, number: str, addresses: Mapping[str, str])
 
 
 def _set_link_options(tree: ConfSection, number: str, options: Mapping[str, str]) -> ConfSection:
-    """The file with these options of a link; they get a new section if the link has none."""
+    """Return the file with these options of a link; they get a new section if the link has none."""
     knet = get_transport(tree) == "knet"
     given = {LINK_NAMES.get(name, name) if knet else name: value for name, value in options.items()}
     if "broadcast" in given:
         given["broadcast"] = "yes" if given["broadcast"] == "1" else ""
     totem = tree.first("totem")
-    present = [each for each in totem.all("interface") if each.keys.get("linknumber", "0") == number]
+    present = [interface for interface in totem.all("interface") if interface.keys.get("linknumber", "0") == number]
     if present:
-        inner = tuple(set_options(each, given) if each is present[-1] else each for each in totem.sections)
+        inner = tuple(
+            set_options(subsection, given) if subsection is present[-1] else subsection for subsection in totem.sections
+        )
     else:
         inner = (*totem.sections, set_options(ConfSection("interface", {"linknumber": number}), given))
     changed = replace(totem, sections=inner)
-    return replace(tree, sections=tuple(changed if each is totem else each for each in tree.sections))
+    return replace(tree, sections=tuple(changed if subsection is totem else subsection for subsection in tree.sections))
 
 
 @command("cluster link delete|remove", "<link number>...", options="--request-timeout --skip-offline")
@@ -146,8 +158,8 @@ def remove(run: Invocation, words: list[str]) -> None:
     require_node(run)
     tree = read_conf(run)
     used = set(list_used_links(tree))
-    gone, left, unknown = set(words) & used, used - set(words), set(words) - used
-    doubled = {each for each in words if words.count(each) > 1}
+    removed, left, unknown = set(words) & used, used - set(words), set(words) - used
+    doubled = {word for word in words if words.count(word) > 1}
     if get_transport(tree) != "knet":
         run.error(f"Cluster is using {get_transport(tree)} transport which does not support removing links")
         run.raise_if_failed()
@@ -155,24 +167,31 @@ def remove(run: Invocation, words: list[str]) -> None:
         run.error(f"Link numbers must be unique, duplicate link numbers: {format_quoted_list(doubled)}")
     if not left:
         run.error(
-            f"Cannot remove {len(gone)} link{'s' * (len(gone) != 1)}, there would be 0 links defined which is less "
+            f"Cannot remove {len(removed)} link{'s' * (len(removed) != 1)}, "
+            "there would be 0 links defined which is less "
             "than allowed number of 1 link"
         )
     if unknown:
         plural = "s" if len(unknown) > 1 else ""
         run.error(
-            f"Cannot remove non-existent link{plural} {format_quoted_list(unknown)}, existing links: {format_quoted_list(used)}"
+            f"Cannot remove non-existent link{plural} {format_quoted_list(unknown)}, "
+            f"existing links: {format_quoted_list(used)}"
         )
     run.raise_if_failed()
-    require_stopped(run, "cluster link remove", [get_node_name(each) for each in list_node_sections(tree)])
-    totems = tuple(
-        replace(each, sections=tuple(one for one in each.sections if not _is_link(one, gone)))
-        if each.name == "totem"
-        else each
-        for each in tree.sections
+    require_stopped(
+        run, "cluster link remove", [get_node_name(node_section) for node_section in list_node_sections(tree)]
     )
-    keys = {f"ring{number}_addr": "" for number in gone}
-    names = {get_node_name(each): keys for each in list_node_sections(tree)}
+    totems = tuple(
+        replace(
+            subsection,
+            sections=tuple(node_section for node_section in subsection.sections if not _is_link(node_section, removed)),
+        )
+        if subsection.name == "totem"
+        else subsection
+        for subsection in tree.sections
+    )
+    keys = {f"ring{number}_addr": "" for number in removed}
+    names = {get_node_name(node_section): keys for node_section in list_node_sections(tree)}
     push(run, remove_empty_sections(_update_nodes(replace(tree, sections=totems), names)))
 
 
@@ -203,10 +222,17 @@ def update(run: Invocation, words: list[str]) -> None:
         after = {**get_links(tree).get(number, {}), **options}
         check_pings(run, {name: value for name, value in after.items() if value})
     kept = [
-        set_options(each, {f"ring{number}_addr": ""}) if get_node_name(each) in addresses else each
-        for each in list_node_sections(tree)
+        set_options(node_section, {f"ring{number}_addr": ""})
+        if get_node_name(node_section) in addresses
+        else node_section
+        for node_section in list_node_sections(tree)
     ]
-    _check_addresses(run, addresses, {get_node_name(each) for each in list_node_sections(tree)}, _list_addresses(kept))
+    _check_addresses(
+        run,
+        addresses,
+        {get_node_name(node_section) for node_section in list_node_sections(tree)},
+        _list_addresses(kept),
+    )
     run.raise_if_failed()
     changed = _set_addresses(tree, number, addresses)
     if options:

@@ -16,7 +16,7 @@ from hasim.tools.pcs.cluster.corosync_conf import (
     update_two_node,
 )
 from hasim.tools.pcs.cluster.corosync_reader import PATH
-from hasim.tools.pcs.cluster.state import destroy_on, require_node, require_stopped, run_on_node, start_nodes
+from hasim.tools.pcs.cluster.lifecycle import destroy_on, require_node, require_stopped, run_on_node, start_nodes
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -36,13 +36,13 @@ def add(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     name, options = words[0], words[1:]
-    if any(each.startswith(("watchdog=", "device=")) for each in options):
+    if any(option.startswith(("watchdog=", "device=")) for option in options):
         raise Unsupported("pcs cluster node add: watchdogs and devices of SBD")
-    strange = [each for each in options if not each.startswith("addr=")]
-    if strange:
-        raise PcsUsageError(f"Unknown option{'s' * (len(strange) > 1)} {format_quoted_list(strange)} for node '{name}'")
+    unknown = [option for option in options if not option.startswith("addr=")]
+    if unknown:
+        raise PcsUsageError(f"Unknown option{'s' * (len(unknown) > 1)} {format_quoted_list(unknown)} for node '{name}'")
     tree = read_conf(run)
-    addresses = [each.removeprefix("addr=") for each in options]
+    addresses = [option.removeprefix("addr=") for option in options]
     if run_on_node(run, name, "true")[0]:
         run.error(
             f"Host '{name}' is not known to pcs, try to authenticate the host using 'pcs host auth {name}' command"
@@ -53,7 +53,7 @@ def add(run: Invocation, words: list[str]) -> None:
         addresses = [name]
     _check_new(run, tree, name, addresses)
     run.raise_if_failed()
-    everyone = [get_node_name(each) for each in list_node_sections(tree)]
+    everyone = [get_node_name(node_section) for node_section in list_node_sections(tree)]
     require_stopped(run, "cluster node add", everyone)
     _prepare(run, name)
     changed = _add_node_section(tree, name, addresses)
@@ -69,14 +69,15 @@ def add(run: Invocation, words: list[str]) -> None:
 
 def _check_new(run: Invocation, tree: ConfSection, name: str, addresses: list[str]) -> None:
     nodes = list_node_sections(tree)
-    taken = {value for each in nodes for key, value in each.keys.items() if key.startswith("ring")}
-    if name in {get_node_name(each) for each in nodes}:
+    taken = {value for node_section in nodes for key, value in node_section.keys.items() if key.startswith("ring")}
+    if name in {get_node_name(node_section) for node_section in nodes}:
         run.error(f"Node name '{name}' is already used by existing nodes; please, use other name")
     again = taken & set(addresses)
     if again:
         plural = len(again) > 1
         run.error(
-            f"Node address{'es' * plural} {format_quoted_list(again)} {'are' if plural else 'is'} already used by existing "
+            f"Node address{'es' * plural} {format_quoted_list(again)} "
+            f"{'are' if plural else 'is'} already used by existing "
             f"nodes; please, use other address{'es' * plural}"
         )
     links = len(list_used_links(tree))
@@ -102,19 +103,21 @@ def _prepare(run: Invocation, name: str) -> None:
     for path in _KEYS:
         if run.context.files.exists(path):
             run.run_program("scp", path, f"{name}:{path}")
-    for each in ("corosync authkey", "pacemaker authkey"):
-        run.err(f"{name}: successful distribution of the file '{each}'")
+    for key_name in ("corosync authkey", "pacemaker authkey"):
+        run.err(f"{name}: successful distribution of the file '{key_name}'")
 
 
 def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> ConfSection:
-    """The file with a new node, which gets the lowest free id."""
-    ids = {each.keys.get("nodeid", "") for each in list_node_sections(tree)}
-    number = next(str(each) for each in range(1, len(ids) + 2) if str(each) not in ids)
+    """Return the file with a new node, which gets the lowest free id."""
+    ids = {node_section.keys.get("nodeid", "") for node_section in list_node_sections(tree)}
+    number = next(str(candidate) for candidate in range(1, len(ids) + 2) if str(candidate) not in ids)
     rings = {f"ring{link}_addr": address for link, address in zip(list_used_links(tree), addresses, strict=False)}
     node = ConfSection("node", {**rings, "name": name, "nodeid": number})
     lists = tree.all("nodelist")
     last = replace(lists[-1], sections=(*lists[-1].sections, node))
-    return update_two_node(replace(tree, sections=tuple(last if each is lists[-1] else each for each in tree.sections)))
+    return update_two_node(
+        replace(tree, sections=tuple(last if subsection is lists[-1] else subsection for subsection in tree.sections))
+    )
 
 
 @command("cluster node delete|remove", "<node>...", options="--force --skip-offline --request-timeout")
@@ -124,10 +127,10 @@ def remove(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
-    everyone = [get_node_name(each) for each in list_node_sections(tree)]
+    everyone = [get_node_name(node_section) for node_section in list_node_sections(tree)]
     for name in sorted(set(words) - set(everyone)):
         run.error(f"Node '{name}' does not appear to exist in configuration")
-    staying = [each for each in everyone if each not in words]
+    staying = [node_section for node_section in everyone if node_section not in words]
     if not staying:
         run.error("No nodes would be left in the cluster")
     run.raise_if_failed()
@@ -141,8 +144,8 @@ def remove(run: Invocation, words: list[str]) -> None:
         destroy_on(run, name)
         run.err(f"{name}: Successfully destroyed cluster")
     push(run, _remove_node_sections(tree, words), nodes=staying)
-    for each in staying:
-        _remove_from_cib_file(run, each, sorted(set(words)))
+    for node_name in staying:
+        _remove_from_cib_file(run, node_name, sorted(set(words)))
 
 
 def _remove_from_cib_file(run: Invocation, node: str, names: list[str]) -> None:
@@ -153,12 +156,19 @@ def _remove_from_cib_file(run: Invocation, node: str, names: list[str]) -> None:
 
 
 def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
-    def kept(each: ConfSection) -> ConfSection:
-        if each.name != "nodelist":
-            return each
-        return replace(each, sections=tuple(one for one in each.sections if get_node_name(one) not in names))
+    def kept(subsection: ConfSection) -> ConfSection:
+        if subsection.name != "nodelist":
+            return subsection
+        return replace(
+            subsection,
+            sections=tuple(
+                node_section for node_section in subsection.sections if get_node_name(node_section) not in names
+            ),
+        )
 
-    return update_two_node(remove_empty_sections(replace(tree, sections=tuple(kept(each) for each in tree.sections))))
+    return update_two_node(
+        remove_empty_sections(replace(tree, sections=tuple(kept(subsection) for subsection in tree.sections)))
+    )
 
 
 @command("cluster node clear", "<node>", options="--force")
@@ -168,7 +178,7 @@ def clear(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     name = words[0]
-    if name in {get_node_name(each) for each in list_node_sections(read_conf(run))}:
+    if name in {get_node_name(node_section) for node_section in list_node_sections(read_conf(run))}:
         run.error_unless_forced(
             f"node '{name}' seems to be still in the cluster; this command should be used only with nodes that have "
             "been removed from the cluster"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.tools.pcs.cluster.corosync_reader import list_corosync_nodes
-from hasim.tools.pcs.cluster.state import require_node
+from hasim.tools.pcs.cluster.lifecycle import require_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsExit
 from hasim.tools.pcs.invocation import Invocation

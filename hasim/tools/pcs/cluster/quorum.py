@@ -33,11 +33,11 @@ def show_status(run: Invocation, words: list[str]) -> None:
 
 
 def format_quorum(run: Invocation) -> list[str]:
-    """The quorum options and the quorum device as lines; raises Failure if there is no configuration file."""
-    found = load_corosync_conf(run)
-    if found is None:
+    """Return the quorum options and the quorum device as lines; raises PcsError if there is no configuration file."""
+    conf = load_corosync_conf(run)
+    if conf is None:
         raise PcsError("Unable to read Corosync configuration '/etc/corosync/corosync.conf': No such file or directory")
-    quorum = found.first("quorum")
+    quorum = conf.first("quorum")
     options = {name: value for name, value in sorted(quorum.keys.items()) if name in _OPTIONS}
     lines = ["Options:", *indent_lines(f"{name}: {value}" for name, value in options.items())]
     for device in quorum.all("device"):
@@ -76,11 +76,13 @@ def update(run: Invocation, words: list[str]) -> None:
     tree = read_conf(run)
     check_options(run, "quorum", given, empty=True)
     quorum = tree.all("quorum")
-    device = any(each.all("device") for each in quorum)
-    strange = [name for name in given if device and name != "wait_for_all"]
-    if strange:
-        run.error(f"These options cannot be set when the cluster uses a quorum device: {format_quoted_list(strange)}")
-    check_window(run, given, next((each.keys[_STANDING] for each in quorum if _STANDING in each.keys), "0"))
+    device = any(section.all("device") for section in quorum)
+    conflicting = [name for name in given if device and name != "wait_for_all"]
+    if conflicting:
+        run.error(
+            f"These options cannot be set when the cluster uses a quorum device: {format_quoted_list(conflicting)}"
+        )
+    check_window(run, given, next((section.keys[_STANDING] for section in quorum if _STANDING in section.keys), "0"))
     run.raise_if_failed()
     push(run, remove_empty_sections(update_two_node(set_section_options(tree, "quorum", given))), stopped=True)
 

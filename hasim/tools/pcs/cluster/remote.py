@@ -1,4 +1,4 @@
-"""`pcs cluster node add-remote`, `add-guest` and their opposites: nodes that are served through a connection."""
+"""`pcs cluster node add-remote`, `add-guest`, `remove-remote` and `remove-guest`."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.cib_edits import get_value, set_values
-from hasim.tools.pcs.cluster.state import run_on_node
+from hasim.tools.pcs.cluster.lifecycle import run_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_options
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -41,27 +41,27 @@ def add_remote(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     name, rest = words[0], words[1:]
     address = rest.pop(0) if rest and "=" not in rest[0] and rest[0] not in ("op", "meta") else ""
-    found = group_by_keyword(rest, ("op", "meta"))
-    flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
+    groups = group_by_keyword(rest, ("op", "meta"))
+    flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     parameters = parse_assignments(flat.get("", []))
     reached = _check_reachable(run, name)
     address = address or _get_default_address(run, name)
     _check_unused(run, {name, address})
-    strange = [each for each in parameters if each not in _REMOTE_OPTIONS]
-    if strange:
-        text = format_invalid_options(strange, _REMOTE_OPTIONS, "resource")
-        run.error(text) if "server" in strange else run.error_unless_forced(text)
+    unknown = [option for option in parameters if option not in _REMOTE_OPTIONS]
+    if unknown:
+        text = format_invalid_options(unknown, _REMOTE_OPTIONS, "resource")
+        run.error(text) if "server" in unknown else run.error_unless_forced(text)
     run.raise_if_failed()
     agent = find_agent(run, "ocf:pacemaker:remote")
     given = dict(sorted({**parameters, "server": address}.items()))
     default = "--no-default-ops" not in run.options
-    described = parse_operations(found.get("op", []))
-    made = make_primitive(
+    described = parse_operations(groups.get("op", []))
+    primitive = make_primitive(
         run, name, agent, given, described, parse_assignments(flat.get("meta", [])), default_operations=default
     )
     _prepare(run, name, reached)
     cib = run.cib
-    run.store(cib.with_section(cib.resources.with_child(made)))
+    run.store(cib.with_section(cib.resources.with_child(primitive)))
     wait_for(run, name)
 
 
@@ -78,25 +78,25 @@ def add_guest(run: Invocation, words: list[str]) -> None:
     reached = _check_reachable(run, name)
     options.setdefault("remote-addr", "")
     options["remote-addr"] = options["remote-addr"] or _get_default_address(run, name)
-    strange = [each for each in options if each not in GUEST_OPTIONS]
-    if strange:
-        run.error(format_invalid_options(strange, GUEST_OPTIONS, "guest"))
+    unknown = [option for option in options if option not in GUEST_OPTIONS]
+    if unknown:
+        run.error(format_invalid_options(unknown, GUEST_OPTIONS, "guest"))
     _check_unused(run, [name, options["remote-addr"]])
-    found = find_resource(run.cib, id, "primitive")
-    if found is None:
+    element = find_resource(run.cib, id, "primitive")
+    if element is None:
         run.error(f"resource '{id}' does not exist")
-    elif get_value(found, "meta_attributes", "remote-node"):
+    elif get_value(element, "meta_attributes", "remote-node"):
         run.error(f"the resource '{id}' is already a guest node")
     run.raise_if_failed()
-    assert found is not None
+    assert element is not None
     _prepare(run, name, reached)
     pairs = sorted({**options, "remote-node": name}.items())
-    run.store(set_values(run.cib, found, "meta_attributes", pairs))
+    run.store(set_values(run.cib, element, "meta_attributes", pairs))
     wait_for(run, id)
 
 
 def _check_reachable(run: Invocation, name: str) -> bool:
-    """Whether the new node can be reached; without `--skip-offline` it has to be."""
+    """Return whether the new node can be reached; without `--skip-offline` it has to be."""
     if run.on_file:
         run.err(f"Unable to check if there is a conflict with nodes set in corosync because {_FILE}")
         return False
@@ -116,18 +116,18 @@ def _get_default_address(run: Invocation, name: str) -> str:
 
 def _check_unused(run: Invocation, names: Iterable[str]) -> None:
     """Report names and addresses that another node has."""
-    taken = {one.get("uname") or "" for one in run.cib.nodes.all("node")} if not run.on_file else set()
-    for one in list_primitives(run.cib):
-        if is_connection(one):
-            taken |= {one.id, get_value(one, "instance_attributes", "server")}
-        taken |= {get_value(one, "meta_attributes", each) for each in ("remote-node", "remote-addr")}
-    for each in sorted(names):
-        if each in taken:
-            run.error(f"'{each}' already exists")
+    taken = {entry.get("uname") or "" for entry in run.cib.nodes.all("node")} if not run.on_file else set()
+    for primitive in list_primitives(run.cib):
+        if is_connection(primitive):
+            taken |= {primitive.id, get_value(primitive, "instance_attributes", "server")}
+        taken |= {get_value(primitive, "meta_attributes", attribute) for attribute in ("remote-node", "remote-addr")}
+    for candidate in sorted(names):
+        if candidate in taken:
+            run.error(f"'{candidate}' already exists")
 
 
 def _prepare(run: Invocation, name: str, reached: bool) -> None:
-    """Give the node the common key and start pacemaker_remote there; without a way to it, say what is left to do."""
+    """Copy the authentication key to the node and start pacemaker_remote; if it is unreachable, report the skip."""
     if not reached:
         why = _FILE if run.on_file else _UNREACHABLE
         _report_skipped(run, f"Distribution of 'pacemaker authkey' to '{name}'", why, "distribute the file(s)")
@@ -136,15 +136,16 @@ def _prepare(run: Invocation, name: str, reached: bool) -> None:
         )
         return
     active = [
-        each
-        for each in ("corosync", "pacemaker", SERVICE)
-        if not run_on_node(run, name, "systemctl", "-q", "is-active", each)[0]
+        service
+        for service in ("corosync", "pacemaker", SERVICE)
+        if not run_on_node(run, name, "systemctl", "-q", "is-active", service)[0]
     ]
     if active:
         plural = len(active) > 1
         run.error(
             f"{name}: The host seems to be in a cluster already as the following service{'s' * plural} "
-            f"{'are' if plural else 'is'} found to be running: {format_quoted_list(active)}. If the host is not part of a "
+            f"{'are' if plural else 'is'} found to be running: "
+            f"{format_quoted_list(active)}. If the host is not part of a "
             f"cluster, stop the service{'s' * plural} and retry"
         )
         run.raise_if_failed()
@@ -154,8 +155,8 @@ def _prepare(run: Invocation, name: str, reached: bool) -> None:
     _control_service(run, name, "enable", "start")
 
 
-def _report_skipped(run: Invocation, what: str, why: str, instead: str) -> None:
-    run.err(f"{what} was skipped because {why}. Please, {instead} manually.")
+def _report_skipped(run: Invocation, description: str, why: str, instead: str) -> None:
+    run.err(f"{description} was skipped because {why}. Please, {instead} manually.")
 
 
 def _control_service(run: Invocation, name: str, *verbs: str) -> None:
@@ -174,15 +175,15 @@ def _control_service(run: Invocation, name: str, *verbs: str) -> None:
 def remove_remote(run: Invocation, words: list[str]) -> None:
     """Take a remote node out of the cluster, and stop pacemaker_remote there."""
     wanted = _require_single(words)
-    found = [
-        one
-        for one in list_primitives(run.cib)
-        if is_connection(one) and wanted in (one.id, get_value(one, "instance_attributes", "server"))
+    matches = [
+        primitive
+        for primitive in list_primitives(run.cib)
+        if is_connection(primitive) and wanted in (primitive.id, get_value(primitive, "instance_attributes", "server"))
     ]
-    _check_found(run, found, wanted, "remote")
-    _tear_down(run, [one.id for one in found])
-    for one in found:
-        delete_resource(run, one.id)
+    _check_found(run, matches, wanted, "remote")
+    _tear_down(run, [primitive.id for primitive in matches])
+    for primitive in matches:
+        delete_resource(run, primitive.id)
 
 
 @command(
@@ -193,17 +194,17 @@ def remove_remote(run: Invocation, words: list[str]) -> None:
 def remove_guest(run: Invocation, words: list[str]) -> None:
     """Make a guest node an ordinary virtual machine again."""
     wanted = _require_single(words)
-    found = [
-        one
-        for one in list_primitives(run.cib)
-        if (name := get_value(one, "meta_attributes", "remote-node"))
-        and wanted in (one.id, name, get_value(one, "meta_attributes", "remote-addr"))
+    matches = [
+        primitive
+        for primitive in list_primitives(run.cib)
+        if (name := get_value(primitive, "meta_attributes", "remote-node"))
+        and wanted in (primitive.id, name, get_value(primitive, "meta_attributes", "remote-addr"))
     ]
-    _check_found(run, found, wanted, "guest")
-    _tear_down(run, [get_value(one, "meta_attributes", "remote-node") for one in found])
+    _check_found(run, matches, wanted, "guest")
+    _tear_down(run, [get_value(primitive, "meta_attributes", "remote-node") for primitive in matches])
     cib = run.cib
-    for one in found:
-        present = find_resource(cib, one.id, "primitive")
+    for primitive in matches:
+        present = find_resource(cib, primitive.id, "primitive")
         assert present is not None
         cib = set_values(cib, present, "meta_attributes", [(name, "") for name in ("remote-node", *GUEST_OPTIONS)])
     run.store(cib)
@@ -215,18 +216,19 @@ def _require_single(words: list[str]) -> str:
     return words[0]
 
 
-def _check_found(run: Invocation, found: list[Element], wanted: str, kind: str) -> None:
-    if not found:
+def _check_found(run: Invocation, matches: list[Element], wanted: str, kind: str) -> None:
+    if not matches:
         raise PcsError(f"{kind} node '{wanted}' does not appear to exist in configuration")
-    if len(found) > 1:
+    if len(matches) > 1:
         run.error_unless_forced(
-            f"more than one resource for '{wanted}' found: {format_quoted_list([one.id for one in found])}"
+            f"more than one resource for '{wanted}' found: "
+            f"{format_quoted_list([primitive.id for primitive in matches])}"
         )
         run.raise_if_failed()
 
 
 def _tear_down(run: Invocation, names: list[str]) -> None:
-    """Stop pacemaker_remote on nodes that leave, and take the key from them."""
+    """Stop pacemaker_remote on the departing nodes and delete their authentication key."""
     listed = format_quoted_list(names)
     if run.on_file:
         _report_skipped(

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from hasim.cib import Unsupported
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cluster.corosync_reader import PATH
-from hasim.tools.pcs.cluster.state import destroy_on, run_on_node, start_nodes
+from hasim.tools.pcs.cluster.lifecycle import destroy_on, run_on_node, start_nodes
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -31,7 +31,7 @@ class ClusterSpec:
     quorum: dict[str, str]
 
     def format_conf(self) -> str:
-        """The text of Corosync's configuration file."""
+        """Return the text of Corosync's configuration file."""
         totem = {"version": "2", "cluster_name": self.name, "transport": self.transport}
         totem |= self.totem
         if self.transport == "knet":
@@ -109,38 +109,38 @@ def _parse_spec(run: Invocation, name: str, words: list[str]) -> ClusterSpec:
             nodes[-1] = (nodes[-1][0], (*nodes[-1][1], word.removeprefix("addr=")))
         else:
             raise PcsUsageError("Hostname with address, such as 'addr=', must be preceded by a host name")
-    names = [each for each, _ in nodes]
-    doubled = sorted({each for each in names if names.count(each) > 1})
+    names = [node_name for node_name, _ in nodes]
+    doubled = sorted({node_name for node_name in names if names.count(node_name) > 1})
     if doubled:
         raise PcsUsageError(f"Node name '{doubled[0]}' defined multiple times")
-    for index, (each, addresses) in enumerate(nodes):
+    for index, (node_name, addresses) in enumerate(nodes):
         if not addresses:
-            run.err(f"No addresses specified for host '{each}', using '{each}'")
-            nodes[index] = (each, (each,))
+            run.err(f"No addresses specified for host '{node_name}', using '{node_name}'")
+            nodes[index] = (node_name, (node_name,))
     transport, totem, quorum = _parse_options(words[at:])
     return ClusterSpec(name, tuple(nodes), transport, totem, quorum)
 
 
 def _parse_options(words: list[str]) -> tuple[str, dict[str, str], dict[str, str]]:
-    found: dict[str, list[str]] = {}
+    options: dict[str, list[str]] = {}
     current = ""
     for word in words:
         if word in _KEYWORDS:
             current = word
-            found[current] = []
+            options[current] = []
         else:
-            found[current].append(word)
+            options[current].append(word)
     transport = "knet"
-    given = found.get("transport", [])
+    given = options.get("transport", [])
     if given:
         transport = given[0]
         if transport not in _TRANSPORTS or len(given) > 1:
             raise Unsupported("pcs cluster setup: options of the transport", "transport", " ".join(given))
-    return transport, parse_assignments(found.get("totem", [])), parse_assignments(found.get("quorum", []))
+    return transport, parse_assignments(options.get("totem", [])), parse_assignments(options.get("quorum", []))
 
 
 def _check_hosts(run: Invocation, names: list[str]) -> None:
-    """End the run if a host cannot be reached or, unless forced, if it already belongs to a cluster."""
+    """Abort if a host cannot be reached or, unless forced, if it already belongs to a cluster."""
     for name in names:
         code, text = run_on_node(run, name, "true")
         if code:
@@ -164,11 +164,11 @@ def _distribute_keys(run: Invocation, names: list[str], *, encrypted: bool) -> N
             if name != run.context.node:
                 run.run_program("scp", "/etc/corosync/authkey", f"{name}:/etc/corosync/authkey")
     for name in names:
-        for each in ("corosync authkey", "pacemaker authkey"):
-            run.err(f"{name}: successful distribution of the file '{each}'")
+        for key_name in ("corosync authkey", "pacemaker authkey"):
+            run.err(f"{name}: successful distribution of the file '{key_name}'")
 
 
-def _distribute_file(run: Invocation, names: list[str], path: str, text: str, what: str) -> None:
+def _distribute_file(run: Invocation, names: list[str], path: str, text: str, description: str) -> None:
     """Write the same file on several nodes."""
     here = run.context.node
     temporary = path if here in names else "/tmp/pcs-corosync.conf"
@@ -176,6 +176,6 @@ def _distribute_file(run: Invocation, names: list[str], path: str, text: str, wh
     for name in names:
         if name != here:
             run.run_program("scp", temporary, f"{name}:{path}")
-        run.err(f"{name}: successful distribution of the file '{what}'")
+        run.err(f"{name}: successful distribution of the file '{description}'")
     if temporary != path:
         run.context.files.remove(temporary)

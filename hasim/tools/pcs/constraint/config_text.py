@@ -27,18 +27,20 @@ def _format_id(element: Element, with_ids: bool) -> list[str]:
 
 
 def format_colocation(element: Element, *, with_ids: bool) -> str:
-    """A colocation of two resources on one line."""
+    """Return a colocation of two resources on one line."""
     given = element.attributes
     words = [given.get("rsc", ""), "with", given.get("with-rsc", ""), f"(score:{given.get('score', '')})"]
-    own = ("rsc", "with-rsc", "id", "score")
+    positional = ("rsc", "with-rsc", "id", "score")
     words += [
-        f"({name}:{format_attribute_value(name, value)})" for name, value in sorted(given.items()) if name not in own
+        f"({name}:{format_attribute_value(name, value)})"
+        for name, value in sorted(given.items())
+        if name not in positional
     ]
     return " ".join([*words, *_format_id(element, with_ids)])
 
 
 def format_order(element: Element, *, with_ids: bool) -> str:
-    """An order of two resources on one line."""
+    """Return an order of two resources on one line."""
     given = element.attributes
     kind, score = given.get("kind", ""), given.get("score", "")
     strength = f"(kind:{kind})" if kind else f"(score:{score})" if score else "(kind:Mandatory)"
@@ -52,23 +54,23 @@ def format_order(element: Element, *, with_ids: bool) -> str:
 
 
 def format_ticket(element: Element, *, with_ids: bool) -> str:
-    """A ticket constraint of one resource on one line."""
+    """Return a ticket constraint of one resource on one line."""
     given = element.attributes
     role = f"{modernize_role(given['rsc-role'])} " if given.get("rsc-role") else ""
-    own = ("rsc-role", "rsc", "id")
-    options = [f"{name}={value}" for name, value in sorted(given.items()) if name not in own]
+    positional = ("rsc-role", "rsc", "id")
+    options = [f"{name}={value}" for name, value in sorted(given.items()) if name not in positional]
     return role + " ".join([given.get("rsc", ""), *options, *_format_id(element, with_ids)])
 
 
 def format_set_constraint(element: Element, *, with_ids: bool) -> str:
-    """A constraint with resource sets on one line."""
+    """Return a constraint with resource sets on one line."""
     words: list[str] = []
-    for each in element.all("resource_set"):
+    for resource_set in element.all("resource_set"):
         words += [
             "set",
-            *(member.id for member in each.all("resource_ref")),
-            *_format_options(each),
-            *_format_id(each, with_ids),
+            *(member.id for member in resource_set.all("resource_ref")),
+            *_format_options(resource_set),
+            *_format_id(resource_set, with_ids),
         ]
     options = _format_options(element)
     words += ["setoptions", *options] if options else []
@@ -86,14 +88,18 @@ def _format_options(element: Element) -> list[str]:
 def format_constraints(
     title: str, elements: Iterable[Element], text: Callable[..., str], *, with_ids: bool
 ) -> list[str]:
-    """The lines for all constraints of one kind: a title, constraints between resources, then those with sets."""
-    found = list(elements)
+    """Format the constraints of one kind: a title, those between resources, then those with sets."""
+    constraints = list(elements)
     lines = [title]
-    lines += [f"  {text(each, with_ids=with_ids)}" for each in found if each.first("resource_set") is None]
-    sets = [each for each in found if each.first("resource_set") is not None]
+    lines += [
+        f"  {text(constraint, with_ids=with_ids)}"
+        for constraint in constraints
+        if constraint.first("resource_set") is None
+    ]
+    sets = [constraint for constraint in constraints if constraint.first("resource_set") is not None]
     if sets:
         lines.append("  Resource Sets:")
-        lines += [f"    {format_set_constraint(each, with_ids=with_ids)}" for each in sets]
+        lines += [f"    {format_set_constraint(constraint, with_ids=with_ids)}" for constraint in sets]
     return lines
 
 
@@ -109,84 +115,89 @@ class LocationFormatter:
         self.constraints = cib.constraints.all("rsc_location")
 
     def get_sort_key(self, element: Element) -> tuple[int, str]:
-        """The sort key of a constraint's resource: patterns come first, then resources by id."""
+        """Return the sort key of a constraint's resource: patterns come first, then resources by id."""
         pattern = element.get("rsc-pattern")
         return (0, pattern) if pattern is not None else (1, element.get("rsc") or "")
 
     def format_title(self, key: tuple[int, str]) -> str:
-        """The heading for the constraints of a resource."""
+        """Return the heading for the constraints of a resource."""
         return f"  Resource pattern: {key[1]}" if key[0] == 0 else f"  Resource: {key[1]}"
 
     def format_by_resource(self, chosen: set[tuple[str, str]]) -> list[str]:
-        """The constraints grouped by resource; only those of the resources in `chosen`, unless it is empty."""
+        """Return the constraints grouped by resource; only those of the resources in `chosen`, unless it is empty."""
         lines: list[str] = []
-        for key in sorted({self.get_sort_key(each) for each in self.constraints}):
+        for key in sorted({self.get_sort_key(constraint) for constraint in self.constraints}):
             kind = "regexp" if key[0] == 0 else "resource"
-            mine = [each for each in self.constraints if self.get_sort_key(each) == key]
+            constraints = [constraint for constraint in self.constraints if self.get_sort_key(constraint) == key]
             if chosen and (kind, key[1]) not in chosen:
                 continue
             inner = [
-                *self._format_groups(mine, "Enabled on:", "Disabled on:", by_node=False),
-                *self._format_rules(mine),
+                *self._format_groups(constraints, "Enabled on:", "Disabled on:", by_node=False),
+                *self._format_rules(constraints),
             ]
             if len(inner) > 1:
                 lines += [self.format_title(key), *inner]
         return lines
 
     def format_by_node(self, chosen: set[str]) -> list[str]:
-        """The constraints grouped by node, then those with rules; only the nodes in `chosen`, unless it is empty."""
+        """Format the constraints by node, then those with rules; a non-empty `chosen` restricts the nodes."""
         lines: list[str] = []
-        for node in sorted({each.get("node") or "" for each in self.constraints}):
+        for node in sorted({constraint.get("node") or "" for constraint in self.constraints}):
             if not chosen or node in chosen:
-                mine = [each for each in self.constraints if (each.get("node") or "") == node]
+                constraints = [constraint for constraint in self.constraints if (constraint.get("node") or "") == node]
                 lines.append(f"  Node: {node}")
-                lines += self._format_groups(mine, "Allowed to run:", "Not allowed to run:", by_node=True)
-        for key in sorted({self.get_sort_key(each) for each in self.constraints if each.first("rule")}):
+                lines += self._format_groups(constraints, "Allowed to run:", "Not allowed to run:", by_node=True)
+        for key in sorted(
+            {self.get_sort_key(constraint) for constraint in self.constraints if constraint.first("rule")}
+        ):
             lines.append(self.format_title(key))
-            lines += self._format_rules([each for each in self.constraints if self.get_sort_key(each) == key])
+            lines += self._format_rules(
+                [constraint for constraint in self.constraints if self.get_sort_key(constraint) == key]
+            )
         return lines
 
-    def _format_groups(self, mine: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
+    def _format_groups(self, constraints: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
         lines: list[str] = []
         for label, positive in ((good, True), (bad, False)):
             texts = [
-                self._format_constraint(each, by_node)
-                for each in mine
-                if (not (each.get("score") or "0").startswith("-")) == positive and (by_node or each.get("node"))
+                self._format_constraint(constraint, by_node)
+                for constraint in constraints
+                if (not (constraint.get("score") or "0").startswith("-")) == positive
+                and (by_node or constraint.get("node"))
             ]
             lines += [f"    {label}", *texts] if texts else []
         return lines
 
     def _format_constraint(self, element: Element, by_node: bool) -> str:
-        what = self.format_title(self.get_sort_key(element)).strip() if by_node else f"Node: {element.get('node')}"
-        words = [f"      {what}", f"(score:{element.get('score') or '0'})"]
+        label = self.format_title(self.get_sort_key(element)).strip() if by_node else f"Node: {element.get('node')}"
+        words = [f"      {label}", f"(score:{element.get('score') or '0'})"]
         role = modernize_role((element.get("role") or "").capitalize())
         words += [f"(role:{role})"] if role else []
         discovery = element.get("resource-discovery")
         words += [f"(resource-discovery={discovery})"] if discovery else []
         return " ".join([*words, *_format_id(element, self.with_ids)])
 
-    def _format_rules(self, mine: list[Element]) -> list[str]:
+    def _format_rules(self, constraints: list[Element]) -> list[str]:
         lines: list[str] = []
-        for element in sorted(mine, key=lambda each: each.id):
+        for element in sorted(constraints, key=lambda constraint: constraint.id):
             rules = element.all("rule")
             if not rules:
                 continue
-            gone = [self.check and _is_expired(rule, self.now) for rule in rules]
-            if all(gone) and not self.expired:
+            expired = [self.check and _is_expired(rule, self.now) for rule in rules]
+            if all(expired) and not self.expired:
                 continue
             discovery = element.get("resource-discovery")
             more = f" (resource-discovery={discovery})" if discovery else ""
-            lines.append(f"    Constraint{' (expired)' if all(gone) else ''}: {element.id}{more}")
-            for rule, over in zip(rules, gone, strict=True):
-                text = format_rule_details(rule, with_ids=self.with_ids, expired=over and self.expired)
+            lines.append(f"    Constraint{' (expired)' if all(expired) else ''}: {element.id}{more}")
+            for rule, is_expired in zip(rules, expired, strict=True):
+                text = format_rule_details(rule, with_ids=self.with_ids, expired=is_expired and self.expired)
                 lines += [f"      {line}" for line in text]
         return lines
 
 
 def _is_expired(rule: Element, now: float) -> bool:
-    """Whether a rule can never apply again because the end of its only date expression has passed."""
-    dates = [each for each in rule.walk() if each.tag == "date_expression"]
+    """Return whether a rule can never apply again because the end of its only date expression has passed."""
+    dates = [element for element in rule.walk() if element.tag == "date_expression"]
     if len(dates) != 1 or rule.all("rule"):
         return False
     start, duration = parse_date(dates[0].get("start")), dates[0].first("duration")
@@ -206,7 +217,7 @@ def format_locations(
     nodes: bool = False,
     chosen: set[tuple[str, str]] | None = None,
 ) -> list[str]:
-    """The lines for all location constraints, grouped by resource or, with `nodes`, by node."""
+    """Return the lines for all location constraints, grouped by resource or, with `nodes`, by node."""
     locations = LocationFormatter(cib, now, with_ids=with_ids, expired=expired, check=check)
     if nodes:
         return ["Location Constraints:", *locations.format_by_node({name for _, name in chosen or set()})]

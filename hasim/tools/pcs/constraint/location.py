@@ -59,7 +59,7 @@ def _prefer(run: Invocation, resource: str, words: list[str], *, avoid: bool) ->
 
 
 def _should_check_nodes(run: Invocation) -> bool:
-    """Whether the existence of nodes is checked; a warning is printed if not."""
+    """Return whether the existence of nodes is checked; a warning is printed if not."""
     if not run.on_file and not run.force:
         return True
     run.warn(_SKIPPED)
@@ -105,9 +105,9 @@ def _add(run: Invocation, id: str, resource: str, node: str, score: str, options
     cib = run.cib
     if kind == "resource":
         check_resource(run, cib, name)
-    for each in cib.constraints.all("rsc_location"):
-        if each.id == id or (each.get("node") == node and each.get(end) == name):
-            cib = cib.edit(each, None)
+    for constraint in cib.constraints.all("rsc_location"):
+        if constraint.id == id or (constraint.get("node") == node and constraint.get(end) == name):
+            cib = cib.edit(constraint, None)
     attributes = {"id": id, end: name, "node": node, "score": score, **options}
     run.store(add_constraint(cib, Element("rsc_location", attributes)))
 
@@ -117,10 +117,10 @@ def delete_location(run: Invocation, words: list[str]) -> None:
     """Remove a location constraint."""
     if len(words) != 1:
         raise PcsUsageError
-    found = [each for each in run.cib.constraints.all("rsc_location") if each.id == words[0]]
-    if not found:
+    matches = [constraint for constraint in run.cib.constraints.all("rsc_location") if constraint.id == words[0]]
+    if not matches:
         raise PcsError(f"resource location id: {words[0]} not found.")
-    run.store(run.cib.edit(found[0], None))
+    run.store(run.cib.edit(matches[0], None))
 
 
 @command(
@@ -149,15 +149,15 @@ register_deprecated("constraint location show", "constraint location config")
 
 def _split_rule_options(words: list[str], more: tuple[str, ...] = ()) -> tuple[dict[str, str], list[str]]:
     """Split the words into the options before a rule, and the words of the rule."""
-    found: dict[str, str] = {}
+    options: dict[str, str] = {}
     rest = list(words)
     while rest:
         name, sign, value = rest[0].partition("=")
         if not sign or name not in (*_RULE_OPTIONS, *more):
             break
-        found[name] = value
+        options[name] = value
         rest.pop(0)
-    return found, rest
+    return options, rest
 
 
 def _add_rule_location(run: Invocation, resource: str, words: list[str]) -> None:
@@ -191,7 +191,7 @@ def _check_schema(cib: Cib, words: list[str]) -> None:
 
 
 def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, str], words: list[str]) -> Element:
-    """Make the rule that the words describe, with its options; raises Failure if an option is invalid."""
+    """Make the rule that the words describe, with its options; raises PcsError if an option is invalid."""
     if options.get("score") and options.get("score-attribute"):
         raise PcsError("can not specify both score and score-attribute")
     if options.get("score") and not is_score(options["score"]):
@@ -200,7 +200,7 @@ def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, s
         options["role"] = _parse_role(run, options["role"])
     if options.get("id"):
         check_new_id(cib, options["id"], "rule id")
-    used = collect_used_ids(cib) | {holder.id} | {each.id for each in holder.walk()}
+    used = collect_used_ids(cib) | {holder.id} | {element.id for element in holder.walk()}
     rule = build_rule_element(words, holder.id, options.pop("id", ""), used)
     if not options.get("score") and not options.get("score-attribute"):
         options["score"] = "INFINITY"
@@ -218,24 +218,30 @@ def _parse_role(run: Invocation, text: str) -> str:
 
 
 def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
-    """Raise Failure, unless forced, if another constraint for the same resource has equivalent rules."""
+    """Raise PcsError, unless forced, if another constraint for the same resource has equivalent rules."""
 
-    def said(each: Element) -> tuple[str | None, str | None, list[str]]:
+    def said(constraint: Element) -> tuple[str | None, str | None, list[str]]:
         return (
-            each.get("rsc-pattern"),
-            each.get("rsc"),
-            [format_canonical_rule(rule) for rule in each.walk() if rule.tag == "rule"],
+            constraint.get("rsc-pattern"),
+            constraint.get("rsc"),
+            [format_canonical_rule(rule) for rule in constraint.walk() if rule.tag == "rule"],
         )
 
     if run.force:
         return
-    others = [each for each in cib.constraints.all("rsc_location") if each.first("rule") and each.id != element.id]
-    same = [each for each in others if said(each) == said(element)]
+    others = [
+        constraint
+        for constraint in cib.constraints.all("rsc_location")
+        if constraint.first("rule") and constraint.id != element.id
+    ]
+    same = [constraint for constraint in others if said(constraint) == said(element)]
     if same:
         lines: list[str] = []
-        for each in same:
-            lines.append(f"  Constraint: {each.id}")
-            lines += [f"    {line}" for rule in each.all("rule") for line in format_rule_details(rule, with_ids=True)]
+        for constraint in same:
+            lines.append(f"  Constraint: {constraint.id}")
+            lines += [
+                f"    {line}" for rule in constraint.all("rule") for line in format_rule_details(rule, with_ids=True)
+            ]
         text = "\n".join(lines)
         raise PcsError(f"duplicate constraint already exists{FORCE}\n{text}")
 
@@ -252,7 +258,7 @@ def add_rule(run: Invocation, words: list[str]) -> None:
     options, rest = _split_rule_options(words[1:])
     cib = run.cib
     _check_schema(cib, rest)
-    holder = next((each for each in cib.constraints.all("rsc_location") if each.id == words[0]), None)
+    holder = next((constraint for constraint in cib.constraints.all("rsc_location") if constraint.id == words[0]), None)
     if holder is None:
         raise PcsError(f"Unable to find constraint: {words[0]}")
     changed = holder.with_child(_build_rule(run, cib, holder, options, rest))
@@ -266,13 +272,13 @@ def delete_rule(run: Invocation, words: list[str]) -> None:
     """Remove a rule; with the last one its constraint goes."""
     if not words:
         raise PcsUsageError
-    for each in run.cib.constraints.all("rsc_location"):
-        for rule in each.all("rule"):
+    for constraint in run.cib.constraints.all("rsc_location"):
+        for rule in constraint.all("rule"):
             if rule.id != words[0]:
                 continue
-            if len(each.children) > 1:
+            if len(constraint.children) > 1:
                 run.err(f"Removing Rule: {rule.id}")
-                return run.store(run.cib.edit(each, replace_child(each, rule, None)))
-            run.err(f"Removing Constraint: {each.id}")
-            return run.store(run.cib.edit(each, None))
+                return run.store(run.cib.edit(constraint, replace_child(constraint, rule, None)))
+            run.err(f"Removing Constraint: {constraint.id}")
+            return run.store(run.cib.edit(constraint, None))
     raise PcsError(f"unable to find rule with id: {words[0]}")

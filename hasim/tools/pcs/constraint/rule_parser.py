@@ -46,7 +46,7 @@ class _RuleNode:
 
 @dataclass(slots=True)
 class _RuleParser:
-    """A recursive-descent parser for the words of a rule; its methods raise _Fault."""
+    """A recursive-descent parser for the words of a rule; its methods raise _RuleSyntaxError."""
 
     words: list[str]
     at: int = 0
@@ -154,32 +154,32 @@ class _RuleParser:
             raise _RuleSyntaxError(f"invalid date '{text}' in 'in_range ... to'")
 
     def parse_date_words(self) -> list[str]:
-        found: list[str] = []
+        words: list[str] = []
         if self.is_done():
             raise _RuleSyntaxError("unexpected end of rule")
         while not self.is_done() and self.peek().split("=")[0] in _DATE_PARTS:
-            found.append(self.take())
-        return found
+            words.append(self.take())
+        return words
 
 
 def _parse_date_parts(words: Sequence[str], keyword: str) -> tuple[tuple[str, str], ...]:
-    """The `name=value` options of a date specification or duration; raises _Fault if one is invalid."""
-    found: dict[str, str] = {}
+    """The `name=value` options of a date specification or duration; raises _RuleSyntaxError if one is invalid."""
+    parts: dict[str, str] = {}
     for word in words:
         name, sign, value = word.partition("=")
         if not sign:
             raise _RuleSyntaxError(f"missing =value after '{word}' in {keyword}")
         if not value:
             raise _RuleSyntaxError(f"missing value after '{word}' in {keyword}")
-        found[name] = value
-    if not found:
+        parts[name] = value
+    if not parts:
         listed = "=', '".join(_DATE_PARTS)
         raise _RuleSyntaxError(f"missing one of '{listed}=' in {keyword}")
-    for name, value in found.items():
+    for name, value in parts.items():
         valid = value.isdigit() if keyword == "duration" else _is_spec(name, value)
         if not valid:
             raise _RuleSyntaxError(f"invalid {name} '{value}' in '{keyword}'")
-    return tuple(found.items())
+    return tuple(parts.items())
 
 
 def _is_spec(name: str, value: str) -> bool:
@@ -193,15 +193,15 @@ def _is_spec(name: str, value: str) -> bool:
 
 
 def _tokenize(words: Sequence[str]) -> list[str]:
-    """The words with parentheses split off as words of their own."""
-    found: list[str] = []
+    """Return the words with parentheses split off as words of their own."""
+    tokens: list[str] = []
     for word in words:
-        found += [part for part in re.split(r"([()])", word) if part] if "(" in word or ")" in word else [word]
-    return found
+        tokens += [part for part in re.split(r"([()])", word) if part] if "(" in word or ")" in word else [word]
+    return tokens
 
 
 def build_rule_element(words: Sequence[str], holder_id: str, id: str, used: set[str]) -> Element:
-    """The rule that the words describe, as an element without a score; raises Failure if they are wrong.
+    """Return the rule that the words describe, as an element without a score; raises PcsError if they are wrong.
 
     The ids of all its elements are added to `used`.
     """
@@ -216,7 +216,7 @@ def build_rule_element(words: Sequence[str], holder_id: str, id: str, used: set[
 
 
 def _reserve_id(wanted: str, used: set[str]) -> str:
-    """A free id, which is added to `used`."""
+    """Return a free id, which is added to `used`."""
     id = make_unique_id(wanted, used)
     used.add(id)
     return id
@@ -230,37 +230,37 @@ def _build_rule(tree: _RuleNode, id: str, used: set[str]) -> Element:
 
 
 def _build_children(tree: _RuleNode, operator: str, id: str, used: set[str]) -> list[Element]:
-    """The child elements for the parts of a rule; parts with the same operator are merged into it."""
-    found: list[Element] = []
+    """Return the child elements for the parts of a rule; parts with the same operator are merged into it."""
+    children: list[Element] = []
     for part in tree.parts:
         if part.kind == operator:
-            found += _build_children(part, operator, id, used)
+            children += _build_children(part, operator, id, used)
         elif part.kind in ("and", "or"):
             inner = _build_rule(part, _reserve_id(f"{id}-rule", used), used)
-            found.append(inner.with_attributes({"score": "0"}))
+            children.append(inner.with_attributes({"score": "0"}))
         else:
-            found.append(_build_expression(part, id, used))
-    return found
+            children.append(_build_expression(part, id, used))
+    return children
 
 
 def _build_expression(tree: _RuleNode, id: str, used: set[str]) -> Element:
-    own = _reserve_id(f"{id}-expr", used)
+    expression_id = _reserve_id(f"{id}-expr", used)
     if tree.kind in _PREFIXES:
-        return Element("expression", {"id": own, "operation": tree.kind, "attribute": tree.words[0]})
+        return Element("expression", {"id": expression_id, "operation": tree.kind, "attribute": tree.words[0]})
     if tree.kind == "comparison":
         attribute, operation, type_, value = tree.words
         typed = {"type": type_} if type_ else {}
         return Element(
-            "expression", {"id": own, "operation": operation, "attribute": attribute, **typed, "value": value}
+            "expression", {"id": expression_id, "operation": operation, "attribute": attribute, **typed, "value": value}
         )
     if tree.kind == "date":
         end = {"start" if tree.words[0] == "gt" else "end": tree.words[1]}
-        return Element("date_expression", {"id": own, "operation": tree.words[0], **end})
+        return Element("date_expression", {"id": expression_id, "operation": tree.words[0], **end})
     if tree.kind == "date-spec":
-        spec = Element("date_spec", {"id": _reserve_id(f"{own}-datespec", used), **dict(tree.values)})
-        return Element("date_expression", {"id": own, "operation": "date_spec"}, (spec,))
-    attributes = {"id": own, "operation": "in_range", "start": tree.words[0]}
+        spec = Element("date_spec", {"id": _reserve_id(f"{expression_id}-datespec", used), **dict(tree.values)})
+        return Element("date_expression", {"id": expression_id, "operation": "date_spec"}, (spec,))
+    attributes = {"id": expression_id, "operation": "in_range", "start": tree.words[0]}
     if len(tree.words) > 1:
         return Element("date_expression", {**attributes, "end": tree.words[1]})
-    duration = Element("duration", {"id": _reserve_id(f"{own}-duration", used), **dict(tree.values)})
+    duration = Element("duration", {"id": _reserve_id(f"{expression_id}-duration", used), **dict(tree.values)})
     return Element("date_expression", attributes, (duration,))

@@ -1,4 +1,4 @@
-"""Rules of constraints and of sets of values as the text that pcs prints."""
+"""Rules of constraints and of attribute sets as the text that pcs prints."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def _format_id(element: Element, with_ids: bool) -> list[str]:
 
 
 def format_rule_details(rule: Element, *, with_ids: bool, expired: bool = False) -> list[str]:
-    """A rule of a location constraint with one line for each expression."""
+    """Return a rule of a location constraint with one line for each expression."""
     head = "Rule (expired):" if expired else "Rule:"
     lines = [" ".join([head, *_format_options(rule), *_format_id(rule, with_ids)])]
     for child in rule.children:
@@ -69,15 +69,15 @@ def _format_date_lines(expression: Element, with_ids: bool) -> list[str]:
 
 
 def unparse_rule(part: Element) -> str:
-    """A rule, or one of its expressions, in the syntax in which it is typed."""
+    """Return a rule, or one of its expressions, in the syntax in which it is typed."""
     return _TYPED[part.tag](part)
 
 
 def _unparse_boolean(rule: Element) -> str:
     parts = [
-        f"({unparse_rule(each)})" if each.tag == "rule" else unparse_rule(each)
-        for each in rule.children
-        if each.tag in _TYPED
+        f"({unparse_rule(child)})" if child.tag == "rule" else unparse_rule(child)
+        for child in rule.children
+        if child.tag in _TYPED
     ]
     return f" {rule.get('boolean-op') or 'and'} ".join(parts)
 
@@ -125,13 +125,13 @@ _TYPED: dict[str, Callable[[Element], str]] = {
 
 
 def format_set_rule(rule: Element, *, with_ids: bool, state: State) -> list[str]:
-    """A rule of a set of values as lines; `state` returns a remark on a rule, such as "expired", or ""."""
+    """Return a rule of an attribute set as lines; `state` returns a note on a rule, such as "expired", or ""."""
     if rule.tag == "rule":
-        said = state(rule)
+        note = state(rule)
         options = format_pairs(sorted((name, value) for name, value in rule.attributes.items() if name != "id"))
-        head = " ".join([f"Rule ({said}):" if said else "Rule:", *options, *_format_id(rule, with_ids)])
-        parts = [each for each in rule.children if each.tag in _TYPED]
-        inner = [line for each in parts for line in format_set_rule(each, with_ids=with_ids, state=state)]
+        head = " ".join([f"Rule ({note}):" if note else "Rule:", *options, *_format_id(rule, with_ids)])
+        parts = [child for child in rule.children if child.tag in _TYPED]
+        inner = [line for child in parts for line in format_set_rule(child, with_ids=with_ids, state=state)]
         return [head, *_indent(inner)]
     operation, spec, duration = rule.get("operation"), rule.first("date_spec"), rule.first("duration")
     if operation == "date_spec":
@@ -145,7 +145,7 @@ def format_set_rule(rule: Element, *, with_ids: bool, state: State) -> list[str]
 
 
 def format_canonical_rule(rule: Element) -> str:
-    """A rule on one line with its parts sorted, so that equivalent rules have the same text."""
+    """Return a rule on one line with its parts sorted, so that equivalent rules have the same text."""
     parts: list[str] = []
     for child in rule.children:
         if child.tag == "expression":

@@ -47,20 +47,20 @@ def parse_sets(words: list[str]) -> tuple[list[Set], dict[str, str]]:
 
 
 def find_resource_error(run: Invocation, cib: Cib, id: str) -> str:
-    """Why a constraint cannot refer to this resource; empty if it can.
+    """Return why a constraint cannot refer to this resource; empty if it can.
 
     Either it does not exist, or it is inside a clone or bundle, whose id should be used; `--force` allows the latter.
     """
-    found = find_any_resource(cib, id)
-    if found is None:
+    element = find_any_resource(cib, id)
+    if element is None:
         return format_not_found(cib, id, RESOURCE_TAGS)
-    if found.tag in ("clone", "master", "bundle"):
+    if element.tag in ("clone", "master", "bundle"):
         return ""
-    around = find_parent_clone(cib, found) or find_parent_bundle(cib, found)
-    if around is None:
+    container = find_parent_clone(cib, element) or find_parent_bundle(cib, element)
+    if container is None:
         return ""
-    kind = "bundle" if around.tag == "bundle" else "clone"
-    text = f"{id} is a {kind} resource, you should use the {kind} id: {around.id} when adding constraints"
+    kind = "bundle" if container.tag == "bundle" else "clone"
+    text = f"{id} is a {kind} resource, you should use the {kind} id: {container.id} when adding constraints"
     if run.force:
         run.warn(text)
         return ""
@@ -89,15 +89,15 @@ def add_sets(run: Invocation, words: list[str], tag: str, allowed: tuple[str, ..
     id = options.pop("id", "") or _make_set_id(cib, tag, sets)
     _check_id(cib, id)
     options = prepare(run, options)
-    if tag == "rsc_order" and _has_shared_group(cib, [each for ids, _ in sets for each in ids]):
+    if tag == "rsc_order" and _has_shared_group(cib, [resource_id for ids, _ in sets for resource_id in ids]):
         raise PcsError("Cannot create an order constraint for resources in the same group")
     element = Element(tag, {**options, "id": id})
     used = collect_used_ids(cib) | {id}
     for ids, given in sets:
-        own = make_unique_id(f"{id}_set", used)
-        used.add(own)
-        refs = tuple(Element("resource_ref", {"id": each}) for each in ids)
-        element = element.with_child(Element("resource_set", {**given, "id": own}, refs))
+        set_id = make_unique_id(f"{id}_set", used)
+        used.add(set_id)
+        refs = tuple(Element("resource_ref", {"id": resource_id}) for resource_id in ids)
+        element = element.with_child(Element("resource_set", {**given, "id": set_id}, refs))
     _reject_duplicate(run, cib, element)
     run.store(add_constraint(cib, element))
 
@@ -129,32 +129,32 @@ def _check_set(run: Invocation, given: dict[str, str]) -> None:
 
 
 def _make_set_id(cib: Cib, tag: str, sets: list[Set]) -> str:
-    names = [each for ids, _ in sets for each in ids]
+    names = [resource_id for ids, _ in sets for resource_id in ids]
     part = "".join(name[0] + name[-1] for name in names[:3])
     return make_unique_id(f"{tag.removeprefix('rsc_')}_set_{part}", collect_used_ids(cib))
 
 
 def _has_shared_group(cib: Cib, ids: list[str]) -> bool:
-    """Whether two of the resources are in the same group."""
+    """Return whether two of the resources are in the same group."""
     groups: list[str] = []
     for id in dict.fromkeys(ids):
-        found = find_any_resource(cib, id)
-        around = find_parent(cib, found) if found is not None else None
-        groups += [around.id] if around is not None and around.tag == "group" else []
+        element = find_any_resource(cib, id)
+        container = find_parent(cib, element) if element is not None else None
+        groups += [container.id] if container is not None and container.tag == "group" else []
     return len(set(groups)) != len(groups)
 
 
 def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
-    """End the run, unless forced, if another constraint has the same resources in its sets."""
+    """Abort, unless forced, if another constraint has the same resources in its sets."""
 
-    def members(each: Element) -> list[list[str]]:
-        return [[ref.id for ref in part.all("resource_ref")] for part in each.all("resource_set")]
+    def members(constraint: Element) -> list[list[str]]:
+        return [[ref.id for ref in part.all("resource_ref")] for part in constraint.all("resource_set")]
 
-    same = [each for each in cib.constraints.all(element.tag) if members(each) == members(element)]
+    same = [constraint for constraint in cib.constraints.all(element.tag) if members(constraint) == members(element)]
     if element.tag == "rsc_ticket":
-        same = [each for each in same if each.get("ticket") == element.get("ticket")]
+        same = [constraint for constraint in same if constraint.get("ticket") == element.get("ticket")]
     if same:
-        run.err("\n".join(["Duplicate constraints:", *(f"  {_get_sets_key(each)}" for each in same)]))
+        run.err("\n".join(["Duplicate constraints:", *(f"  {_get_sets_key(constraint)}" for constraint in same)]))
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
 

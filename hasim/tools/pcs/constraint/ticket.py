@@ -6,9 +6,9 @@ from hasim.cib import Element
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.constraint.config_text import format_ticket
-from hasim.tools.pcs.constraint.every import format_tickets
+from hasim.tools.pcs.constraint.general_commands import format_tickets
 from hasim.tools.pcs.constraint.sets import add_sets, find_resource_error
-from hasim.tools.pcs.constraint.validation import add_constraint as with_constraint
+from hasim.tools.pcs.constraint.validation import add_constraint
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
@@ -60,16 +60,24 @@ def _add(run: Invocation, ticket: str, role: str, resource: str, options: dict[s
         run.abort(find_id_error(id, "constraint id") or f"'{id}' already exists")
     attributes = {**({"loss-policy": policy} if policy else {}), **({"rsc-role": stored} if role else {})}
     element = Element("rsc_ticket", {**attributes, "rsc": resource, "ticket": ticket, "id": id})
-    same = [each for each in cib.constraints.all("rsc_ticket") if _get_ticket_key(each) == _get_ticket_key(element)]
+    same = [
+        constraint
+        for constraint in cib.constraints.all("rsc_ticket")
+        if _get_ticket_key(constraint) == _get_ticket_key(element)
+    ]
     if same:
-        run.err("\n".join(["Duplicate constraints:", *(f"  {format_ticket(each, with_ids=True)}" for each in same)]))
+        run.err(
+            "\n".join(
+                ["Duplicate constraints:", *(f"  {format_ticket(constraint, with_ids=True)}" for constraint in same)]
+            )
+        )
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
-    run.store(with_constraint(cib, element))
+    run.store(add_constraint(cib, element))
 
 
 def _get_ticket_key(element: Element) -> tuple[str | None, ...]:
-    """The ticket, resource and role of a constraint; equal for duplicates."""
+    """Return the ticket, resource and role of a constraint; equal for duplicates."""
     return element.get("ticket"), element.get("rsc"), modernize_role(element.get("rsc-role") or "")
 
 
@@ -99,12 +107,12 @@ def delete_ticket(run: Invocation, words: list[str]) -> None:
     if len(words) != 2:
         raise PcsUsageError
     cib = run.cib
-    found = [each for each in cib.constraints.all("rsc_ticket") if each.get("ticket") == words[0]]
-    gone = [each for each in found if each.get("rsc") == words[1]]
-    if not gone:
+    matches = [constraint for constraint in cib.constraints.all("rsc_ticket") if constraint.get("ticket") == words[0]]
+    removed = [constraint for constraint in matches if constraint.get("rsc") == words[1]]
+    if not removed:
         raise PcsError("no matching ticket constraint found")
-    for each in gone:
-        cib = cib.edit(each, None)
+    for constraint in removed:
+        cib = cib.edit(constraint, None)
     run.store(cib)
 
 

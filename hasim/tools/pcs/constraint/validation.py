@@ -15,39 +15,39 @@ __all__ = ["check_new_id", "check_resource", "check_score", "is_score", "parse_o
 
 
 def check_resource(run: Invocation, cib: Cib, id: str) -> None:
-    """Raise Failure if there is no such resource, or if it is inside a clone or bundle, whose id is needed instead.
+    """Raise PcsError if there is no such resource, or if it is inside a clone or bundle, whose id is needed instead.
 
     The latter is allowed with `--force`.
     """
     if find_resource(cib, id, "clone", "master", "bundle") is not None:
         return
-    found = find_resource(cib, id, "primitive", "group")
-    if found is None:
+    element = find_resource(cib, id, "primitive", "group")
+    if element is None:
         raise PcsError(f"Resource '{id}' does not exist")
-    around = find_parent_clone(cib, found) or find_parent_bundle(cib, found)
-    if around is None or run.force:
+    container = find_parent_clone(cib, element) or find_parent_bundle(cib, element)
+    if container is None or run.force:
         return
-    kind = "bundle" if around.tag == "bundle" else "clone"
+    kind = "bundle" if container.tag == "bundle" else "clone"
     raise PcsError(
-        f"{id} is a {kind} resource, you should use the {kind} id: {around.id} when adding constraints. "
+        f"{id} is a {kind} resource, you should use the {kind} id: {container.id} when adding constraints. "
         "Use --force to override."
     )
 
 
 def is_score(text: str) -> bool:
-    """Whether a text is an integer or INFINITY, with or without a sign."""
+    """Return whether a string is an integer or INFINITY, with or without a sign."""
     plain = text[1:] if text[:1] in ("+", "-") else text
     return plain == "INFINITY" or plain.isdigit()
 
 
 def check_score(text: str) -> None:
-    """Raise Failure if a text is not a score."""
+    """Raise PcsError if a string is not a score."""
     if not is_score(text):
         raise PcsError(f"invalid score '{text}', use integer or INFINITY or -INFINITY")
 
 
 def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:
-    """Raise Failure if an id is invalid or taken."""
+    """Raise PcsError if an id is invalid or taken."""
     problem = find_id_error(id, description)
     if problem:
         raise PcsError(problem)
@@ -56,17 +56,17 @@ def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:
 
 
 def parse_options(words: list[str]) -> list[tuple[str, str]]:
-    """Split words `name=value` into pairs; UsageFault if a value is empty."""
+    """Split words `name=value` into pairs; PcsUsageError if a value is empty."""
     return [split_option(word, allow_empty=False) for word in words]
 
 
 def reject_duplicates(run: Invocation, same: Mapping[str, str]) -> None:
-    """Raise Failure, unless forced, if there are equivalent constraints, which `same` maps from id to text."""
+    """Raise PcsError, unless forced, if there are equivalent constraints, which `same` maps from id to text."""
     if same and not run.force:
         lines = "\n".join(f"  {text}" for text in same.values())
         raise PcsError(f"duplicate constraint already exists{FORCE}\n{lines}")
 
 
 def add_constraint(cib: Cib, element: Element) -> Cib:
-    """The CIB with this constraint added."""
+    """Return the CIB with this constraint added."""
     return cib.with_section(cib.constraints.with_child(element))

@@ -41,7 +41,7 @@ class AgentName:
 
 @dataclass(frozen=True, slots=True)
 class ResolvedAgent:
-    """An agent's name and its metadata; `get_agent` is None if it is not installed."""
+    """An agent's name and its metadata; `agent` is None if it is not installed."""
 
     name: AgentName
     agent: AgentMetadata | None
@@ -57,12 +57,16 @@ class ResolvedAgent:
     @property
     def required(self) -> list[str]:
         """The names of the parameters that it requires."""
-        return [each.name for each in self.agent.parameters.values() if each.required] if self.agent else []
+        return (
+            [parameter.name for parameter in self.agent.parameters.values() if parameter.required] if self.agent else []
+        )
 
     @property
     def unique(self) -> list[str]:
         """The names of the parameters whose values no two resources of this agent may share."""
-        return [each.name for each in self.agent.parameters.values() if each.unique] if self.agent else []
+        return (
+            [parameter.name for parameter in self.agent.parameters.values() if parameter.unique] if self.agent else []
+        )
 
     @property
     def actions(self) -> tuple[AgentAction, ...]:
@@ -71,7 +75,7 @@ class ResolvedAgent:
 
 
 def split_name(text: str) -> AgentName:
-    """Parse the full name of an agent; UsageFault if it is not one."""
+    """Parse the full name of an agent; PcsUsageError if it is not one."""
     parts = text.split(":")
     if parts[0] == "ocf" and len(parts) == 3 and all(parts):
         return AgentName(*parts)
@@ -81,19 +85,19 @@ def split_name(text: str) -> AgentName:
 
 
 def resolve_agent(name: AgentName) -> ResolvedAgent:
-    """The agent with this name, with its metadata."""
+    """Return the agent with this name, with its metadata."""
     return ResolvedAgent(name, get_agent(str(name)))
 
 
 def resolve_resource_agent(resource: Element) -> ResolvedAgent:
-    """The agent of a resource, with its metadata."""
+    """Return the agent of a resource, with its metadata."""
     return resolve_agent(
         AgentName(resource.get("class") or "", resource.get("provider") or "", resource.get("type") or "")
     )
 
 
 def format_missing_agent(name: AgentName) -> str:
-    """The message for an agent that is not installed."""
+    """Return the message for an agent that is not installed."""
     query = f"crm_resource: Metadata query for {name} failed: No such device or address"
     return (
         f"Agent '{name}' is not installed or does not provide valid metadata: {query}, "
@@ -102,7 +106,7 @@ def format_missing_agent(name: AgentName) -> str:
 
 
 def resolve_agent_name(run: Invocation, text: str) -> AgentName:
-    """The agent that a full name, or a type alone, stands for; an error ends the run if none or several match."""
+    """Resolve a full agent name or a bare type; abort if no agent or several agents match."""
     if ":" in text:
         try:
             return split_name(text)
@@ -129,71 +133,72 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
 
 
 def find_agent(run: Invocation, text: str) -> ResolvedAgent:
-    """The agent that the text stands for; an error ends the run if it is not installed, unless forced."""
-    found = resolve_agent(resolve_agent_name(run, text))
-    if found.agent is None:
-        run.report_unknown(format_missing_agent(found.name))
+    """Return the agent that the text stands for; abort if it is not installed, unless forced."""
+    resolved = resolve_agent(resolve_agent_name(run, text))
+    if resolved.agent is None:
+        run.report_unknown(format_missing_agent(resolved.name))
         run.raise_if_failed()
-    return found
+    return resolved
 
 
-def check_new(run: Invocation, found: ResolvedAgent, given: Mapping[str, str], kind: str) -> None:
-    """Report what is wrong with the parameters of a new resource."""
+def check_new(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], kind: str) -> None:
+    """Validate the parameters of a new resource."""
     for name in given:
         if not given[name]:
             run.error(f"{name} cannot be empty")
-    if found.agent is not None:
-        _check_names(run, found, list(given), kind)
-        lacking = [name for name in found.required if name not in given]
+    if resolved.agent is not None:
+        _check_names(run, resolved, list(given), kind)
+        lacking = [name for name in resolved.required if name not in given]
         if lacking:
             run.report_unknown(format_missing_options(lacking, kind))
-    _check_fence_action(run, found, given)
-    _check_unique(run, found, given, "")
+    _check_fence_action(run, resolved, given)
+    _check_unique(run, resolved, given, "")
 
 
 def check_changed(
-    run: Invocation, found: ResolvedAgent, given: Mapping[str, str], resource: Element, kind: str
+    run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], resource: Element, kind: str
 ) -> None:
-    """Report what is wrong with changed parameters; unknown ones that the resource already has are accepted."""
+    """Validate changed parameters; unknown ones that the resource already has are accepted."""
     present = resource.first("instance_attributes")
     now = {pair.get("name") or "": pair.get("value") or "" for pair in (present.all("nvpair") if present else [])}
-    if found.agent is not None:
-        _check_names(run, found, [name for name in given if name not in now], kind)
+    if resolved.agent is not None:
+        _check_names(run, resolved, [name for name in given if name not in now], kind)
         # only required parameters that are being changed are checked; all of them if none is being changed
-        asked = [name for name in found.required if name in given or not given]
-        lacking = [name for name in asked if not given.get(name, now.get(name, ""))]
+        required = [name for name in resolved.required if name in given or not given]
+        lacking = [name for name in required if not given.get(name, now.get(name, ""))]
         if lacking:
             run.report_unknown(format_missing_options(lacking, kind))
-    _check_fence_action(run, found, given)
-    _check_unique(run, found, given, resource.id)
+    _check_fence_action(run, resolved, given)
+    _check_unique(run, resolved, given, resource.id)
 
 
-def _check_names(run: Invocation, found: ResolvedAgent, names: Sequence[str], kind: str) -> None:
-    unknown = [name for name in names if name not in found.allowed]
+def _check_names(run: Invocation, resolved: ResolvedAgent, names: Sequence[str], kind: str) -> None:
+    unknown = [name for name in names if name not in resolved.allowed]
     if unknown:
-        run.report_unknown(format_invalid_options(unknown, found.allowed, kind))
+        run.report_unknown(format_invalid_options(unknown, resolved.allowed, kind))
 
 
-def _check_fence_action(run: Invocation, found: ResolvedAgent, given: Mapping[str, str]) -> None:
-    if found.name.standard == "stonith" and given.get("action"):
+def _check_fence_action(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str]) -> None:
+    if resolved.name.standard == "stonith" and given.get("action"):
         instead = "should not be used, use 'pcmk_off_action', 'pcmk_reboot_action' instead"
         run.report_unknown(f"stonith option 'action' is deprecated and {instead}")
 
 
-def _check_unique(run: Invocation, found: ResolvedAgent, given: Mapping[str, str], own: str) -> None:
+def _check_unique(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], resource_id: str) -> None:
     """Report parameters that must be unique and have the same value in another resource of this agent."""
-    for name in found.unique:
+    for name in resolved.unique:
         value = given.get(name)
         same = [
-            each.id
-            for each in run.cib.resources.walk()
-            if each.tag == "primitive"
-            and each.id != own
-            and AgentName(each.get("class") or "", each.get("provider") or "", each.get("type") or "") == found.name
-            and get_value(each, "instance_attributes", name) == value
+            element.id
+            for element in run.cib.resources.walk()
+            if element.tag == "primitive"
+            and element.id != resource_id
+            and AgentName(element.get("class") or "", element.get("provider") or "", element.get("type") or "")
+            == resolved.name
+            and get_value(element, "instance_attributes", name) == value
         ]
         if value and same:
             run.report_unknown(
-                f"Value '{value}' of option '{name}' is not unique across '{found.name}' resources. Following "
+                f"Value '{value}' of option '{name}' is not unique across '{resolved.name}' resources. Following "
                 f"resources are configured with the same value of the instance attribute: {format_quoted_list(same)}"
             )

@@ -1,4 +1,4 @@
-"""`pcs resource list`, `list_standards`, `list_providers` and `list_provider_agents`: which resource agents there are."""
+"""`pcs resource list`, `standards`, `providers` and `agents`: list the available resource agents."""
 
 from __future__ import annotations
 
@@ -36,10 +36,10 @@ def list_providers(run: Invocation, words: list[str]) -> None:
     _list(run, words, sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")}))
 
 
-def _list(run: Invocation, words: Sequence[str], found: Sequence[str]) -> None:
+def _list(run: Invocation, words: Sequence[str], names: Sequence[str]) -> None:
     if words:
         raise PcsUsageError
-    run.out("\n".join(found))
+    run.out("\n".join(names))
 
 
 @command("resource agents", "[<standard>[:<provider>]]")
@@ -49,10 +49,10 @@ def list_provider_agents(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     prefix = f"{words[0]}:" if words else ""
     names = [name for name in list_agent_names() if not name.startswith("stonith:")]
-    found = sorted({name.split(":")[-1] for name in names if name.startswith(prefix)})
-    if not found:
+    agent_types = sorted({name.split(":")[-1] for name in names if name.startswith(prefix)})
+    if not agent_types:
         raise PcsError(f"No agents found for {words[0]}" if words else "No agents found")
-    run.out("\n".join(found))
+    run.out("\n".join(agent_types))
 
 
 register_unsupported("resource describe", "show what an agent says of itself", "--full")

@@ -55,23 +55,23 @@ class _BundleOptions:
 
 
 def _group_arguments(words: list[str]) -> dict[str, list[list[str]]]:
-    """The words by keyword; UsageFault if a word has no keyword, or a keyword no words."""
-    found = group_by_keyword(words, _KEYWORDS)
-    if "" in found:
+    """Return the words by keyword; PcsUsageError if a word has no keyword, or a keyword no words."""
+    groups = group_by_keyword(words, _KEYWORDS)
+    if "" in groups:
         raise PcsUsageError
     for keyword in _KEYWORDS:
-        lists = found.get(keyword, [])
+        lists = groups.get(keyword, [])
         if keyword not in _MAPS and lists:
-            found[keyword] = lists = [[word for each in lists for word in each]]
-        if any(not each for each in lists):
+            groups[keyword] = lists = [[word for word_list in lists for word in word_list]]
+        if any(not word_list for word_list in lists):
             raise PcsUsageError(f"No {keyword} options specified")
-    return found
+    return groups
 
 
-def _parse_options(found: dict[str, list[list[str]]]) -> _BundleOptions:
-    container, network = (parse_assignments(found.get(keyword, [[]])[0]) for keyword in ("container", "network"))
-    ports, storage = ([parse_assignments(each) for each in found.get(keyword, [])] for keyword in _MAPS)
-    return _BundleOptions(container, network, parse_assignments(found.get("meta", [[]])[0]), ports, storage)
+def _parse_options(groups: dict[str, list[list[str]]]) -> _BundleOptions:
+    container, network = (parse_assignments(groups.get(keyword, [[]])[0]) for keyword in ("container", "network"))
+    ports, storage = ([parse_assignments(word_list) for word_list in groups.get(keyword, [])] for keyword in _MAPS)
+    return _BundleOptions(container, network, parse_assignments(groups.get("meta", [[]])[0]), ports, storage)
 
 
 @command(
@@ -83,11 +83,11 @@ def create(run: Invocation, words: list[str]) -> None:
     """Make a bundle, without a resource in it at first."""
     if not words:
         raise PcsUsageError
-    id, found = words[0], _group_arguments(words[1:])
+    id, groups = words[0], _group_arguments(words[1:])
     kind = ""
-    if "container" in found and "=" not in found["container"][0][0]:
-        kind = found["container"][0].pop(0)
-    wanted = _parse_options(found)
+    if "container" in groups and "=" not in groups["container"][0][0]:
+        kind = groups["container"][0].pop(0)
+    wanted = _parse_options(groups)
     cib, used = run.cib, collect_used_ids(run.cib)
     problem = find_id_error(id, "bundle name") or (f"'{id}' already exists" if id in used else "")
     if problem:
@@ -114,24 +114,24 @@ def _check_maps(run: Invocation, wanted: _BundleOptions, used: set[str]) -> None
 
 
 def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
-    """The options as changes of attributes: an empty value deletes the attribute."""
+    """Return the options as changes of attributes: an empty value deletes the attribute."""
     return {name: value or None for name, value in options.items()}
 
 
 def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> Element:
-    """The bundle with the wanted network options and mappings."""
+    """Return the bundle with the wanted network options and mappings."""
     used -= {*wanted.gone_ports, *wanted.gone_storage}
     network = bundle.first("network") or Element("network")
-    ports = [each for each in network.all("port-mapping") if each.id not in wanted.gone_ports]
+    ports = [mapping for mapping in network.all("port-mapping") if mapping.id not in wanted.gone_ports]
     for options in wanted.ports:
         number = options.get("port") or options.get("range", "")
         wish = sanitize_id(f"{bundle.id}-port-map-{number}")
         ports.append(_build_mapping("port-mapping", options, wish, used))
-    others = [each for each in network.children if each.tag != "port-mapping"]
+    others = [mapping for mapping in network.children if mapping.tag != "port-mapping"]
     network = network.with_attributes(_to_attribute_changes(wanted.network)).with_children((*others, *ports))
     bundle = _replace_part(bundle, network)
     storage = bundle.first("storage") or Element("storage")
-    kept = [each for each in storage.children if each.id not in wanted.gone_storage]
+    kept = [mapping for mapping in storage.children if mapping.id not in wanted.gone_storage]
     for options in wanted.storage:
         kept.append(_build_mapping("storage-mapping", options, f"{bundle.id}-storage-map", used))
     return _replace_part(bundle, storage.with_children(kept))
@@ -144,15 +144,15 @@ def _build_mapping(tag: str, options: Options, wish: str, used: set[str]) -> Ele
 
 
 def _replace_part(bundle: Element, part: Element) -> Element:
-    """The bundle with this element in the place of its present one; a new one is added unless it is empty."""
+    """Return the bundle with this element in the place of its present one; a new one is added unless it is empty."""
     present = bundle.first(part.tag)
     if present is not None:
-        return bundle.with_children(part if each is present else each for each in bundle.children)
+        return bundle.with_children(part if child is present else child for child in bundle.children)
     return bundle.with_child(part) if part.attributes or part.children else bundle
 
 
 def _apply_disabled(run: Invocation, cib: Cib, id: str) -> Cib:
-    """The CIB with the bundle's target-role set to Stopped if `--disabled` was given."""
+    """Return the CIB with the bundle's target-role set to Stopped if `--disabled` was given."""
     if "--disabled" not in run.options:
         return cib
     bundle = find_resource(cib, id, "bundle")
@@ -165,11 +165,11 @@ def _wait(run: Invocation, id: str, wanted: _BundleOptions) -> None:
 
 
 def find_bundle(run: Invocation, id: str) -> Element:
-    """The bundle with this id; an error ends the run if there is none."""
-    found = find_resource(run.cib, id, "bundle")
-    if found is None:
+    """Return the bundle with this id; abort if there is none."""
+    bundle = find_resource(run.cib, id, "bundle")
+    if bundle is None:
         run.abort(format_not_found(run.cib, id, ("bundle",)))
-    return found
+    return bundle
 
 
 @command(
@@ -186,7 +186,7 @@ def reset(run: Invocation, words: list[str]) -> None:
     if find_container(bundle) is None:
         run.error(format_unsupported_container(bundle.id))
         run.raise_if_failed()
-    bare = bundle.with_children(_strip_options(each) for each in bundle.children)
+    bare = bundle.with_children(_strip_options(child) for child in bundle.children)
     used = collect_used_ids(cib.edit(bundle, bare))
     check_container(run, wanted.container)
     check_network(run, wanted.network)
@@ -197,7 +197,7 @@ def reset(run: Invocation, words: list[str]) -> None:
 
 
 def _strip_options(part: Element) -> Element:
-    """A part of the bundle without its options, as `reset` starts from it; the container keeps its image."""
+    """Return a part of the bundle without its options, as `reset` starts from it; the container keeps its image."""
     kept = {"meta_attributes": ("id",), "network": (), "storage": (), **dict.fromkeys(_TYPES, ("image",))}
     if part.tag not in kept:
         return part
@@ -228,10 +228,10 @@ def update(run: Invocation, words: list[str]) -> None:
     """Change a bundle; an empty value takes an option away."""
     if not words:
         raise PcsUsageError
-    found = _group_arguments(words[1:])
-    ports, gone_ports = _parse_map_changes(found.pop("port-map", []), "port-map")
-    storage, gone_storage = _parse_map_changes(found.pop("storage-map", []), "storage-map")
-    wanted = _parse_options(found)
+    groups = _group_arguments(words[1:])
+    ports, gone_ports = _parse_map_changes(groups.pop("port-map", []), "port-map")
+    storage, gone_storage = _parse_map_changes(groups.pop("storage-map", []), "storage-map")
+    wanted = _parse_options(groups)
     wanted.ports, wanted.gone_ports, wanted.storage, wanted.gone_storage = ports, gone_ports, storage, gone_storage
     bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
     if wanted.container:
@@ -249,26 +249,26 @@ def update(run: Invocation, words: list[str]) -> None:
     wait_for(run, bundle.id)
 
 
-def _parse_map_changes(found: Sequence[list[str]], name: str) -> tuple[list[Options], list[str]]:
+def _parse_map_changes(groups: Sequence[list[str]], name: str) -> tuple[list[Options], list[str]]:
     """Parse `add <options>` and `delete <ids>` into new mappings and ids of mappings to remove."""
     new: list[Options] = []
-    gone: list[str] = []
-    for words in found:
+    removed: list[str] = []
+    for words in groups:
         if len(words) > 1 and words[0] == "add":
             new.append(parse_assignments(words[1:]))
         elif len(words) > 1 and words[0] in ("delete", "remove"):
-            gone += words[1:]
+            removed += words[1:]
         else:
             raise PcsUsageError(
                 f"When using '{name}' you must specify either 'add' and options or either of 'delete' or 'remove' and "
                 "id(s)"
             )
-    return new, gone
+    return new, removed
 
 
 def _check_mapping(run: Invocation, bundle: Element, tag: str, label: str, id: str) -> None:
-    everywhere = [each for each in run.cib.configuration.walk() if each.id == id]
-    if any(each.tag == tag and each.id == id for each in bundle.walk()):
+    everywhere = [element for element in run.cib.configuration.walk() if element.id == id]
+    if any(element.tag == tag and element.id == id for element in bundle.walk()):
         return
     if not everywhere:
         run.error(f"there is no {label} '{id}' in the bundle '{bundle.id}'")
@@ -289,7 +289,7 @@ def check_accessible(run: Invocation, bundle: Element, id: str) -> None:
 
 
 def add_to_bundle(run: Invocation, cib: Cib, primitive: Element, id: str) -> Cib:
-    """The CIB with a new primitive inside the bundle; an error ends the run if it already contains one."""
+    """Return the CIB with a new primitive inside the bundle; abort if it already contains one."""
     bundle = find_bundle(run, id)
     check_accessible(run, bundle, primitive.id)
     run.raise_if_failed()

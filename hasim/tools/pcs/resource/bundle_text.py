@@ -27,45 +27,45 @@ Texts = Callable[[Iterable[tuple[str, str]]], list[str]]
 
 
 def find_container(bundle: Element) -> Element | None:
-    """The element with the container options (docker, podman or rkt); None for another container type."""
+    """Return the element with the container options (docker, podman or rkt); None for another container type."""
     return next(iter(bundle.all(*_CONTAINERS)), None)
 
 
 def _get_pairs(element: Element, names: Sequence[str]) -> Pairs:
-    """The options of these names that the element has, as (name, value) pairs."""
-    found: Pairs = []
+    """Return the options of these names that the element has, as (name, value) pairs."""
+    pairs: Pairs = []
     for name in names:
         value = element.get(name)
         if name == "promoted-max" and value is None:
             value = element.get("masters")
         if name == "add-host" and value is not None:
             value = "1" if is_true(value) else "0"
-        found += [(name, value)] if value else []
-    return found
+        pairs += [(name, value)] if value else []
+    return pairs
 
 
 def get_container_pairs(element: Element) -> Pairs:
-    """The container options as (name, value) pairs."""
+    """Return the container options as (name, value) pairs."""
     return _get_pairs(element, _CONTAINER)
 
 
 def get_network_pairs(element: Element) -> Pairs:
-    """The network options as (name, value) pairs."""
+    """Return the network options as (name, value) pairs."""
     return _get_pairs(element, _NETWORK)
 
 
 def get_port_pairs(element: Element) -> Pairs:
-    """The options of a port mapping as (name, value) pairs."""
+    """Return the options of a port mapping as (name, value) pairs."""
     return _get_pairs(element, _PORT)
 
 
 def get_storage_pairs(element: Element) -> Pairs:
-    """The options of a storage mapping as (name, value) pairs."""
+    """Return the options of a storage mapping as (name, value) pairs."""
     return _get_pairs(element, _STORAGE)
 
 
 def format_bundle(element: Element, texts: Texts) -> list[str]:
-    """The lines for the container, network, ports and storage of a bundle; `texts` formats the pairs."""
+    """Return the lines for the container, network, ports and storage of a bundle; `texts` formats the pairs."""
     lines: list[str] = []
     container = find_container(element)
     if container is not None:
@@ -83,5 +83,5 @@ def format_bundle(element: Element, texts: Texts) -> list[str]:
 def _format_mappings(
     title: str, elements: Sequence[Element], pairs: Callable[[Element], Pairs], texts: Texts
 ) -> list[str]:
-    lines = [f"  {' '.join([*texts(pairs(each)), f'({each.id})'])}" for each in elements]
+    lines = [f"  {' '.join([*texts(pairs(mapping)), f'({mapping.id})'])}" for mapping in elements]
     return [title, *lines] if lines else []

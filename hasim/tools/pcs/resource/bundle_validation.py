@@ -30,7 +30,7 @@ Options = Mapping[str, str]
 
 
 def format_unsupported_container(id: str) -> str:
-    """The message for a bundle whose container type pcs does not support."""
+    """Return the message for a bundle whose container type pcs does not support."""
     return (
         f"Bundle '{id}' uses unsupported container type, therefore it is not possible to set its container options. "
         "Supported container types are: 'docker', 'podman', 'rkt'"
@@ -38,7 +38,7 @@ def format_unsupported_container(id: str) -> str:
 
 
 def _is_within(text: str, low: int, high: int | None = None) -> bool:
-    """Whether a text is an integer between these limits."""
+    """Return whether a string is an integer between these limits."""
     return re.fullmatch(r"[+-]?\d+", text) is not None and int(text) >= low and (high is None or int(text) <= high)
 
 
@@ -75,7 +75,7 @@ def _check_image(run: Invocation, given: Options) -> None:
 
 
 def check_container(run: Invocation, given: Options) -> None:
-    """Report what is wrong with the options of a new bundle's containers."""
+    """Validate the options of a new bundle's containers."""
     _check_names(run, given, _CONTAINER, "container")
     if "image" not in given:
         run.error(format_missing_options(["image"], "container"))
@@ -94,7 +94,7 @@ def _check_numbers_in_order(run: Invocation, given: Options) -> None:
 
 
 def check_container_change(run: Invocation, bundle: Element, given: Options) -> None:
-    """Report what is wrong with changes of the container options of an existing bundle."""
+    """Validate changes of the container options of an existing bundle."""
     container = find_container(bundle)
     if container is None:
         run.error(format_unsupported_container(bundle.id))
@@ -106,13 +106,13 @@ def check_container_change(run: Invocation, bundle: Element, given: Options) -> 
         _check_one_of(run, given, ("masters", "promoted-max"), "container")
     if given.get("masters"):
         _warn_of_masters(run)
-    for one, other in (("masters", "promoted-max"), ("promoted-max", "masters")):
-        if given.get(one) and container.get(other) and given.get(other) != "":
-            run.error(f"Cannot set container option '{one}' because container option '{other}' is already set")
+    for name, other in (("masters", "promoted-max"), ("promoted-max", "masters")):
+        if given.get(name) and container.get(other) and given.get(other) != "":
+            run.error(f"Cannot set container option '{name}' because container option '{other}' is already set")
 
 
 def check_network(run: Invocation, given: Options, bundle: Element | None = None) -> None:
-    """Report what is wrong with network options; `bundle` is the existing one that they are for, if any."""
+    """Validate network options; `bundle` is the existing one that they are for, if any."""
     network = bundle.first("network") if bundle is not None else None
     known = given
     if bundle is not None and network is not None:
@@ -134,7 +134,8 @@ def _check_reachable(run: Invocation, bundle: Element, network: Element, given: 
     gained = any(given.get(name) is not None for name in names if name not in before)
     if list_members(bundle) and lost and not gained:
         run.error_unless_forced(
-            f"Resource '{list_members(bundle)[0].id}' will not be accessible by the cluster inside bundle '{bundle.id}', "
+            f"Resource '{list_members(bundle)[0].id}' will not be accessible "
+            f"by the cluster inside bundle '{bundle.id}', "
             "at least one of bundle options 'control-port' or 'ip-range-start' has to be specified"
         )
 
@@ -159,7 +160,7 @@ def _check_any_given(run: Invocation, given: Options, names: Sequence[str], kind
 
 
 def check_ports(run: Invocation, maps: Sequence[Options], used: set[str]) -> None:
-    """Report what is wrong with port mappings; their ids are added to `used`."""
+    """Validate port mappings; their ids are added to `used`."""
     for given in maps:
         _check_names(run, given, _PORT, "port-map")
         _check_id(run, given, "port-map", used)
@@ -178,12 +179,12 @@ def check_ports(run: Invocation, maps: Sequence[Options], used: set[str]) -> Non
 
 def _is_range(text: str) -> bool:
     return re.fullmatch(r"[0-9]+-[0-9]+", text) is not None and all(
-        _is_within(each, 1, 65535) for each in text.split("-")
+        _is_within(bound, 1, 65535) for bound in text.split("-")
     )
 
 
 def check_storage(run: Invocation, maps: Sequence[Options], used: set[str]) -> None:
-    """Report what is wrong with storage mappings; their ids are added to `used`."""
+    """Validate storage mappings; their ids are added to `used`."""
     for given in maps:
         _check_names(run, given, _STORAGE, "storage-map")
         _check_id(run, given, "storage-map", used)

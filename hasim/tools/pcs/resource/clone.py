@@ -1,4 +1,4 @@
-"""`pcs resource clone`, `make_promotable` and `unclone`."""
+"""`pcs resource clone`, `promotable` and `unclone`."""
 
 from __future__ import annotations
 
@@ -59,16 +59,16 @@ def _clone(run: Invocation, words: list[str], *, promotable: bool) -> None:
     check_promotable(run, element, meta)
     run.exit_if_failed()
     cib = _remove_emptied_group(cib, element)
-    found = Element("clone", {"id": _choose_clone_id(cib, name, clone_id)}, (element,))
+    clone_element = Element("clone", {"id": _choose_clone_id(cib, name, clone_id)}, (element,))
     cib = cib.edit(element, None)
-    cib = cib.with_section(cib.resources.with_child(found))
-    cib = set_values(cib, found, "meta_attributes", sorted(meta.items()))
-    run.store(_redirect_constraints(cib, name, found.id))
-    wait_for(run, found.id)
+    cib = cib.with_section(cib.resources.with_child(clone_element))
+    cib = set_values(cib, clone_element, "meta_attributes", sorted(meta.items()))
+    run.store(_redirect_constraints(cib, name, clone_element.id))
+    wait_for(run, clone_element.id)
 
 
 def format_stonith_clone_message(device: str) -> str:
-    """The message that a fence device needs no clone."""
+    """Return the message that a fence device needs no clone."""
     return (
         f"No need to clone stonith resource '{device}', any node can use a stonith resource (unless specifically "
         "banned) regardless of whether the stonith resource is running on that node or not"
@@ -107,7 +107,7 @@ def _choose_clone_id(cib: Cib, name: str, wanted: str) -> str:
 
 
 def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
-    """The CIB in which the element has left its group, if it was the only member, and the group is deleted."""
+    """Return the CIB in which the element has left its group, if it was the only member, and the group is deleted."""
     group = find_parent(cib, element)
     if group is None or group.tag != "group" or len(list_members(group)) > 1:
         return cib
@@ -116,11 +116,11 @@ def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
 
 
 def _redirect_constraints(cib: Cib, name: str, clone_id: str) -> Cib:
-    """The CIB in which constraints that referred to the resource refer to its clone."""
-    for each in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
-        changes: dict[str, str | None] = {end: clone_id for end in _ENDS if each.get(end) == name}
+    """Return the CIB in which constraints that referred to the resource refer to its clone."""
+    for constraint in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
+        changes: dict[str, str | None] = {end: clone_id for end in _ENDS if constraint.get(end) == name}
         if changes:
-            cib = cib.edit(each, each.with_attributes(changes))
+            cib = cib.edit(constraint, constraint.with_attributes(changes))
     return cib
 
 
@@ -153,12 +153,12 @@ def check_promotable(run: Invocation, child: Element, meta: Mapping[str, str]) -
 
 
 def is_promotable_agent(agent: ResolvedAgent) -> bool:
-    """Whether an agent can be promoted, as far as its metadata says so.
+    """Return whether an agent can be promoted, as far as its metadata says so.
 
     Only agents that follow OCF 1.1 declare it, here those of the provider `pacemaker`. All others, and agents that are
     not installed, count as promotable.
     """
-    names = {each.name for each in agent.actions}
+    names = {action.name for action in agent.actions}
     return agent.name.provider != "pacemaker" or agent.agent is None or {"promote", "demote"} <= names
 
 
@@ -168,23 +168,23 @@ def unclone(run: Invocation, words: list[str]) -> None:
     if len(words) != 1:
         raise PcsUsageError
     cib, name = run.cib, words[0]
-    found = find_resource(cib, name, "primitive", "group")
-    if found is None:
+    resource = find_resource(cib, name, "primitive", "group")
+    if resource is None:
         outer = find_resource(cib, name, "clone", "master")
-        found = list_members(outer)[0] if outer is not None and list_members(outer) else None
-    if found is None:
+        resource = list_members(outer)[0] if outer is not None and list_members(outer) else None
+    if resource is None:
         raise PcsError(f"could not find resource: {name}")
-    around = find_parent_clone(cib, found)
-    if around is None:
+    container = find_parent_clone(cib, resource)
+    if container is None:
         raise PcsError(
-            f"'{found.id}' is not a clone resource" if name == found.id else f"'{name}' is not a clone resource"
+            f"'{resource.id}' is not a clone resource" if name == resource.id else f"'{name}' is not a clone resource"
         )
-    child = list_members(around)[0]
-    if child.tag == "group" and found.tag != "group" and len(list_members(child)) > 1:
-        cib = cib.edit(found, None)
+    child = list_members(container)[0]
+    if child.tag == "group" and resource.tag != "group" and len(list_members(child)) > 1:
+        cib = cib.edit(resource, None)
     else:
-        cib = remove_references(run, cib, around.id)
-        cib = cib.edit(around, None)
-    cib = cib.with_section(cib.resources.with_child(found))
+        cib = remove_references(run, cib, container.id)
+        cib = cib.edit(container, None)
+    cib = cib.with_section(cib.resources.with_child(resource))
     run.store(cib)
-    wait_for(run, found.id)
+    wait_for(run, resource.id)

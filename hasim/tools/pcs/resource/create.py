@@ -32,13 +32,13 @@ def create(run: Invocation, words: list[str]) -> None:
     if len(words) < 2:
         raise PcsUsageError
     id, name = words[:2]
-    found = group_by_keyword(words[2:], _KEYWORDS)
-    flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
+    groups = group_by_keyword(words[2:], _KEYWORDS)
+    flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     meta = parse_assignments(flat.get("meta", []))
     parameters = parse_assignments(flat.get("", []))
-    described = parse_operations(found.get("op", []))
-    container = next((keyword for keyword in ("clone", "promotable", "bundle") if keyword in found), "")
-    _check_placement_options(run, found.keys() & {"clone", "promotable", "bundle"}, flat.get("bundle"))
+    described = parse_operations(groups.get("op", []))
+    container = next((keyword for keyword in ("clone", "promotable", "bundle") if keyword in groups), "")
+    _check_placement_options(run, groups.keys() & {"clone", "promotable", "bundle"}, flat.get("bundle"))
     clone_id, clone_meta = (
         _parse_clone_arguments(flat.get(container, [])) if container in ("clone", "promotable") else ("", {})
     )
@@ -69,8 +69,8 @@ def create(run: Invocation, words: list[str]) -> None:
 
 
 def mark_stopped(cib: Cib, primitive: Element) -> Element:
-    """The new resource with its target-role set to Stopped."""
-    used = collect_used_ids(cib) | {each.id for each in primitive.walk()}
+    """Return the new resource with its target-role set to Stopped."""
+    used = collect_used_ids(cib) | {descendant.id for descendant in primitive.walk()}
     present = primitive.first("meta_attributes")
     if present is None:
         meta = make_nvset("meta_attributes", primitive, [("target-role", "Stopped")], used)
@@ -79,13 +79,13 @@ def mark_stopped(cib: Cib, primitive: Element) -> Element:
 
 
 def _parse_clone_arguments(words: list[str]) -> tuple[str, dict[str, str]]:
-    """The id of the clone (empty if none is given) and its options."""
+    """Return the id of the clone (empty if none is given) and its options."""
     named = bool(words) and "=" not in words[0]
     return (words[0] if named else ""), parse_assignments(words[1:] if named else words)
 
 
 def _check_placement_options(run: Invocation, containers: set[str], bundle: list[str] | None) -> None:
-    """Raise Failure if the options contradict each other about what the new resource goes into."""
+    """Raise PcsError if the options contradict each other about what the new resource goes into."""
     group = "--group" in run.options
     before, after = "--before" in run.options, "--after" in run.options
     if len(containers) + group > 1:
@@ -100,8 +100,8 @@ def _check_placement_options(run: Invocation, containers: set[str], bundle: list
 
 
 def _add_as_clone(run: Invocation, cib: Cib, primitive: Element, clone_id: str, meta: dict[str, str]) -> Cib:
-    """The CIB with the new primitive inside a new clone."""
-    used = collect_used_ids(cib) | {each.id for each in primitive.walk() if each.id}
+    """Return the CIB with the new primitive inside a new clone."""
+    used = collect_used_ids(cib) | {descendant.id for descendant in primitive.walk() if descendant.id}
     if clone_id:
         if find_id_error(clone_id):
             raise PcsError(find_id_error(clone_id))
@@ -115,7 +115,7 @@ def _add_as_clone(run: Invocation, cib: Cib, primitive: Element, clone_id: str, 
 
 
 def _add_to_group(run: Invocation, cib: Cib, primitive: Element) -> Cib:
-    """The CIB with the new primitive in the group that `--group` names, which is created if it does not exist."""
+    """Add the new primitive to the group named by `--group`, creating the group if necessary."""
     id = run.options["--group"]
     group = find_any_resource(cib, id)
     if group is None:
@@ -141,14 +141,14 @@ def _format_not_in_group(cib: Cib, id: str, group: str) -> str:
 
 
 def insert_members(run: Invocation, cib: Cib, group: Element, new: list[Element]) -> Element:
-    """The group with new members after or before the one that `--after` or `--before` names, else at the end."""
+    """Return the group with new members after or before the one that `--after` or `--before` names, else at the end."""
     after, before = run.options.get("--after"), run.options.get("--before")
     neighbour = after or before
     if not neighbour:
         return group.with_children((*group.children, *new))
-    present = next((each for each in list_members(group) if each.id == neighbour), None)
+    present = next((member for member in list_members(group) if member.id == neighbour), None)
     if present is None:
         run.error(_format_not_in_group(cib, neighbour, group.id))
         run.raise_if_failed()
-    at = next(index for index, each in enumerate(group.children) if each is present) + (1 if after else 0)
+    at = next(index for index, child in enumerate(group.children) if child is present) + (1 if after else 0)
     return group.with_children((*group.children[:at], *new, *group.children[at:]))

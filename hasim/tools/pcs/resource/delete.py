@@ -27,42 +27,48 @@ def delete(run: Invocation, words: list[str]) -> None:
 def delete_resource(run: Invocation, id: str) -> None:
     """Delete a resource and everything in it."""
     cib = run.cib
-    found = find_any_resource(cib, id)
-    if found is not None:
-        _check_tags(cib, found)
-        if found.tag in ("clone", "master") and list_members(found):
-            found = list_members(found)[0]
-            id = found.id
-    if found is not None and found.tag == "bundle":
-        return _delete_bundle(run, found)
-    if found is not None and found.tag == "group":
-        return _delete_group(run, found)
-    if found is None or found.tag != "primitive":
+    resource = find_any_resource(cib, id)
+    if resource is not None:
+        _check_tags(cib, resource)
+        if resource.tag in ("clone", "master") and list_members(resource):
+            resource = list_members(resource)[0]
+            id = resource.id
+    if resource is not None and resource.tag == "bundle":
+        return _delete_bundle(run, resource)
+    if resource is not None and resource.tag == "group":
+        return _delete_group(run, resource)
+    if resource is None or resource.tag != "primitive":
         raise PcsError(f"Resource '{id}' does not exist.")
-    _delete_primitive(run, id, tell=not _stop(run, id))
+    _delete_primitive(run, id, verbose=not _stop(run, id))
     return None
 
 
-def _check_tags(cib: Cib, found: Element) -> None:
-    """Raise Failure if a tag refers to the resource, or to one that is deleted with it."""
-    ids = {each.id for each in _list_deleted(cib, found)}
-    tags = sorted({tag.id for tag in cib.section("tags").all("tag") for each in tag.children if each.id in ids})
+def _check_tags(cib: Cib, resource: Element) -> None:
+    """Raise PcsError if a tag refers to the resource, or to one that is deleted with it."""
+    ids = {descendant.id for descendant in _list_deleted(cib, resource)}
+    tags = sorted(
+        {tag.id for tag in cib.section("tags").all("tag") for reference in tag.children if reference.id in ids}
+    )
     if tags:
         which = "tags" if len(tags) > 1 else "the tag"
         raise PcsError(
-            f"Unable to remove resource '{found.id}' because it is referenced in {which}: {format_quoted_list(tags)}"
+            f"Unable to remove resource '{resource.id}' because it is referenced in {which}: {format_quoted_list(tags)}"
         )
 
 
-def _list_deleted(cib: Cib, found: Element) -> list[Element]:
-    """The resources that are deleted together: its members, its clone, and a group of which it is the only member."""
-    around = find_parent(cib, found)
-    result = [each for each in found.walk() if each.tag in ("primitive", "group", "clone", "master", "bundle")]
-    if around is not None and (
-        around.tag in ("clone", "master") or (around.tag == "group" and len(list_members(around)) == 1)
+def _list_deleted(cib: Cib, resource: Element) -> list[Element]:
+    """List what is deleted with a resource: its members, its clone, and a group in which it is the only member."""
+    container = find_parent(cib, resource)
+    result = [
+        descendant
+        for descendant in resource.walk()
+        if descendant.tag in ("primitive", "group", "clone", "master", "bundle")
+    ]
+    if container is not None and (
+        container.tag in ("clone", "master") or (container.tag == "group" and len(list_members(container)) == 1)
     ):
-        result.append(around)
-        outer = find_parent(cib, around)
+        result.append(container)
+        outer = find_parent(cib, container)
         result += [outer] if outer is not None else []
     return result
 
@@ -75,10 +81,10 @@ def _delete_group(run: Invocation, group: Element) -> None:
     run.store(set_values_in_first_set(run.cib, now, "meta_attributes", [("target-role", "Stopped")]))
     if not run.force and not run.on_file:
         _, text = run.run_program("crm_resource", "--wait")
-        if any(find_running_nodes(run, each.id) for each in list_members(group)):
+        if any(find_running_nodes(run, member.id) for member in list_members(group)):
             raise PcsError(_make_stop_error(f"group: {group.id}", text))
-    for each in list_members(group):
-        _delete_primitive(run, each.id, tell=True)
+    for member in list_members(group):
+        _delete_primitive(run, member.id, verbose=True)
 
 
 def _delete_bundle(run: Invocation, bundle: Element) -> None:
@@ -93,25 +99,25 @@ def _delete_bundle(run: Invocation, bundle: Element) -> None:
         if find_running_nodes(run, bundle.id):
             raise PcsError(_make_stop_error(bundle.id, text))
         run.err("Stopped")
-    for each in inner:
-        _delete_primitive(run, each.id, tell=not _stop(run, each.id))
-    cib = remove_references(run, run.cib, bundle.id, tell=not running)
+    for member in inner:
+        _delete_primitive(run, member.id, verbose=not _stop(run, member.id))
+    cib = remove_references(run, run.cib, bundle.id, verbose=not running)
     last = find_any_resource(cib, bundle.id)
     assert last is not None
     run.store(cib.edit(last, None))
 
 
 def _stop(run: Invocation, id: str) -> bool:
-    """Stop a running resource before it is deleted, unless forced; raises Failure if it does not stop.
+    """Stop a running resource before it is deleted, unless forced; raises PcsError if it does not stop.
 
     Returns whether it was running: in that case pcs prints nothing about the deletion that follows.
     """
     if run.force or run.on_file or not find_running_nodes(run, id):
         return False
     run.context.err(f"Attempting to stop: {id}... ")
-    found = find_resource(run.cib, id, "primitive")
-    assert found is not None
-    run.store(set_values_in_first_set(run.cib, found, "meta_attributes", [("target-role", "Stopped")]))
+    primitive = find_resource(run.cib, id, "primitive")
+    assert primitive is not None
+    run.store(set_values_in_first_set(run.cib, primitive, "meta_attributes", [("target-role", "Stopped")]))
     _, text = run.run_program("crm_resource", "--wait")
     if find_running_nodes(run, id):
         raise PcsError(_make_stop_error(id, text))
@@ -119,32 +125,32 @@ def _stop(run: Invocation, id: str) -> bool:
     return True
 
 
-def _make_stop_error(what: str, text: str) -> str:
-    return f"Unable to stop: {what} before deleting (re-run with --force to force deletion)\n\n{text}".strip()
+def _make_stop_error(description: str, text: str) -> str:
+    return f"Unable to stop: {description} before deleting (re-run with --force to force deletion)\n\n{text}".strip()
 
 
-def _delete_primitive(run: Invocation, id: str, *, tell: bool) -> None:
-    """Delete a primitive, its constraints, and containers that would be empty; `tell` prints what is removed."""
-    cib = remove_references(run, run.cib, id, tell=tell)
-    found = find_resource(cib, id, "primitive")
-    assert found is not None
-    group = find_parent(cib, found)
+def _delete_primitive(run: Invocation, id: str, *, verbose: bool) -> None:
+    """Delete a primitive, its constraints and any emptied containers; `verbose` prints what is removed."""
+    cib = remove_references(run, run.cib, id, verbose=verbose)
+    primitive = find_resource(cib, id, "primitive")
+    assert primitive is not None
+    group = find_parent(cib, primitive)
     if group is None or group.tag != "group" or len(list_members(group)) > 1:
-        outer = group if group is not None and group.tag in ("clone", "master") else found
-        if tell:
+        outer = group if group is not None and group.tag in ("clone", "master") else primitive
+        if verbose:
             run.err(f"Deleting Resource - {id}")
         run.store(cib.edit(outer, None))
         return
     clone = find_parent(cib, group)
     if clone is None:
-        cib = remove_references(run, cib, group.id, tell=tell)
-        what = "and group"
+        cib = remove_references(run, cib, group.id, verbose=verbose)
+        description = "and group"
     else:
         cib = remove_references(run, cib, group.id)
-        cib = remove_references(run, cib, clone.id, tell=tell)
-        what = "and group and clone" if clone.tag == "clone" else "and group and M/S"
-    if tell:
-        run.err(f"Deleting Resource ({what}) - {id}")
+        cib = remove_references(run, cib, clone.id, verbose=verbose)
+        description = "and group and clone" if clone.tag == "clone" else "and group and M/S"
+    if verbose:
+        run.err(f"Deleting Resource ({description}) - {id}")
     last = find_any_resource(cib, (clone or group).id)
     assert last is not None
     run.store(cib.edit(last, None))

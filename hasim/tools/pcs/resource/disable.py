@@ -42,9 +42,9 @@ def _check_options(run: Invocation) -> None:
     if len(together) > 1:
         raise PcsUsageError(f"Only one of {format_quoted_list(together)} can be used")
     for option, others in (("--simulate", ("-f", "--safe", "--wait")), ("--safe", ("-f",)), ("--no-strict", ("-f",))):
-        strange = [name for name in others if name in given]
-        if option in given and strange:
-            raise PcsUsageError(f"'{option}' cannot be used with {format_quoted_list(strange)}")
+        conflicting = [name for name in others if name in given]
+        if option in given and conflicting:
+            raise PcsUsageError(f"'{option}' cannot be used with {format_quoted_list(conflicting)}")
     if "--brief" in given and not given & {"--simulate", "--safe", "--no-strict"}:
         raise PcsUsageError("'--brief' cannot be used without '--simulate' or '--safe'")
 
@@ -54,9 +54,9 @@ def safe_disable(run: Invocation, words: list[str]) -> None:
     """Stop resources and keep them stopped, if nothing else is affected by that; --force does it all the same."""
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
-    strange = [name for name in ("--no-strict", "--simulate") if name in run.options]
-    if run.force and strange:
-        raise PcsUsageError(f"'--force' cannot be used with {format_quoted_list(strange)}")
+    conflicting = [name for name in ("--no-strict", "--simulate") if name in run.options]
+    if run.force and conflicting:
+        raise PcsUsageError(f"'--force' cannot be used with {format_quoted_list(conflicting)}")
     if run.force:
         run.warn("option '--force' is specified therefore checks for disabling resource safely will be skipped")
     if not words:
@@ -66,51 +66,51 @@ def safe_disable(run: Invocation, words: list[str]) -> None:
 
 
 def _disable(run: Invocation, words: list[str], *, safe: bool) -> None:
-    found = resolve_resources(run, words)
-    ids = list_unique_ids(found)
+    resources = resolve_resources(run, words)
+    ids = list_unique_ids(resources)
     warn_unmanaged(run, ids)
     run.raise_if_failed()
     cib = set_meta_for_all(run.cib, ids, "target-role", "Stopped")
     if "--simulate" in run.options:
-        return _simulate(run, cib, found)
+        return _simulate(run, cib, resources)
     if safe:
         played = simulate_transition(run, cib)
-        _check_others(run, played, found)
+        _check_others(run, played, resources)
     run.store(cib)
     for id in words:
         wait_for(run, id, running=False)
     return None
 
 
-def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], found: list[Element]) -> list[str]:
-    """Other resources that the simulated transition affects; with `--no-strict`, only those left stopped or demoted."""
-    inside = {inner.id for each in found for inner in each.walk()}
-    others = [each for each in operations if each.resource not in inside]
+def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], resources: list[Element]) -> list[str]:
+    """Find other resources that the simulation affects; with `--no-strict`, only those left stopped or demoted."""
+    inside = {inner.id for resource in resources for inner in resource.walk()}
+    others = [operation for operation in operations if operation.resource not in inside]
     if "--no-strict" not in run.options:
-        return sorted({each.resource for each in others})
+        return sorted({resource_id.resource for resource_id in others})
     left: set[str] = set()
     for down, up in (("stop", "start"), ("demote", "promote")):
         count = Counter[str]()
-        for each in others:
-            count[each.resource] += (each.kind == down) - (each.kind == up)
+        for resource_id in others:
+            count[resource_id.resource] += (resource_id.kind == down) - (resource_id.kind == up)
         left |= {resource for resource, number in count.items() if number > 0}
     return sorted(left)
 
 
-def _simulate(run: Invocation, cib: Cib, found: list[Element]) -> None:
+def _simulate(run: Invocation, cib: Cib, resources: list[Element]) -> None:
     """Print the simulated transition, or with `--brief` only the other resources that it affects."""
     played = simulate_transition(run, cib)
     if "--brief" not in run.options:
         run.out(played.text)
         return
-    others = _find_affected(run, played.operations, found)
+    others = _find_affected(run, played.operations, resources)
     if others:
         run.out("\n".join(others))
 
 
-def _check_others(run: Invocation, played: SimulationResult, found: list[Element]) -> None:
-    """End the run with an error if disabling the resources would affect others."""
-    others, ids = _find_affected(run, played.operations, found), list_unique_ids(found)
+def _check_others(run: Invocation, played: SimulationResult, resources: list[Element]) -> None:
+    """Abort if disabling the resources would affect others."""
+    others, ids = _find_affected(run, played.operations, resources), list_unique_ids(resources)
     if not others:
         return
     run.error(

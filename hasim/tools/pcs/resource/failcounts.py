@@ -29,37 +29,37 @@ class FailCount:
 def _iter_failcounts(cib: Cib) -> Iterator[FailCount]:
     """Yield all fail counts in the status section."""
     for state in cib.status.all("node_state"):
-        for pair in (each for part in state.all("transient_attributes") for each in part.walk()):
-            found = _NAME.match(pair.get("name") or "") if pair.tag == "nvpair" else None
-            if found is not None:
-                resource = found[1].split(":")[0]
+        for pair in (element for part in state.all("transient_attributes") for element in part.walk()):
+            match = _NAME.match(pair.get("name") or "") if pair.tag == "nvpair" else None
+            if match is not None:
+                resource = match[1].split(":")[0]
                 node = state.get("uname") or ""
-                yield FailCount(resource, node, found[2], int(found[3]), parse_score(pair.get("value"), 1))
+                yield FailCount(resource, node, match[2], int(match[3]), parse_score(pair.get("value"), 1))
 
 
 def format_failcounts(cib: Cib, resource: str, given: Mapping[str, str], *, full: bool) -> list[str]:
-    """The lines that list the fail counts of one resource, or of all if `resource` is empty.
+    """Return the lines that list the fail counts of one resource, or of all if `resource` is empty.
 
     `given` may restrict them to a node, an operation and its interval; `full` lists each operation separately.
     """
     interval = read_duration(given.get("interval")) if "interval" in given else None
     chosen = [
-        each
-        for each in _iter_failcounts(cib)
-        if resource in ("", each.resource)
-        and given.get("node", each.node) == each.node
-        and given.get("operation", each.operation) == each.operation
-        and interval in (None, each.interval)
+        count
+        for count in _iter_failcounts(cib)
+        if resource in ("", count.resource)
+        and given.get("node", count.node) == count.node
+        and given.get("operation", count.operation) == count.operation
+        and interval in (None, count.interval)
     ]
     if not chosen:
         return [_format_headline("No failcounts", resource, given)]
-    said: list[str] = []
-    for name in sorted({each.resource for each in chosen}):
-        said.append(_format_headline("Failcounts", name, given))
-        mine = [each for each in chosen if each.resource == name]
-        for node in sorted({each.node for each in mine}):
-            said += _format_node(node, [each for each in mine if each.node == node], full=full)
-    return said
+    lines: list[str] = []
+    for name in sorted({count.resource for count in chosen}):
+        lines.append(_format_headline("Failcounts", name, given))
+        resource_counts = [count for count in chosen if count.resource == name]
+        for node in sorted({count.node for count in resource_counts}):
+            lines += _format_node(node, [count for count in resource_counts if count.node == node], full=full)
+    return lines
 
 
 def _format_headline(start: str, resource: str, given: Mapping[str, str]) -> str:
@@ -75,14 +75,14 @@ def _format_headline(start: str, resource: str, given: Mapping[str, str]) -> str
 def _format_node(node: str, counts: list[FailCount], *, full: bool) -> list[str]:
     if not full:
         return [f"  {node}: {_sum(counts)}"]
-    said = [f"  {node}:"]
-    for key in sorted({(each.operation, each.interval) for each in counts}):
-        same = [each for each in counts if (each.operation, each.interval) == key]
-        said.append(f"    {key[0]} {key[1]}ms: {_sum(same)}")
-    return said
+    lines = [f"  {node}:"]
+    for key in sorted({(count.operation, count.interval) for count in counts}):
+        same = [count for count in counts if (count.operation, count.interval) == key]
+        lines.append(f"    {key[0]} {key[1]}ms: {_sum(same)}")
+    return lines
 
 
 def _sum(counts: list[FailCount]) -> str:
-    if any(each.value >= INFINITY for each in counts):
+    if any(count.value >= INFINITY for count in counts):
         return "INFINITY"
-    return str(sum(each.value for each in counts))
+    return str(sum(count.value for count in counts))

@@ -35,61 +35,64 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
     group = find_defining_element(cib, words[0])
     if group is None and find_id_error(words[0], "group name"):
         run.error(find_id_error(words[0], "group name"))
-    elements = [find_defining_element(cib, each) for each in words[1:]]
+    elements = [find_defining_element(cib, resource_id) for resource_id in words[1:]]
     for id, element in zip(words[1:], elements, strict=True):
         if element is None:
             run.error(f"'{id}' does not exist")
-    found = [each for each in elements if each is not None]
-    if any(each.get("class") == "stonith" for each in found):
+    resources = [resource for resource in elements if resource is not None]
+    if any(resource.get("class") == "stonith" for resource in resources):
         run.warn_deprecated(
             "Ability of this command to accept stonith resource is deprecated and will be removed in a future release."
         )
     group = group or Element("group", {"id": words[0]})
-    _check_members(run, cib, group, found, neighbour)
+    _check_members(run, cib, group, resources, neighbour)
     run.raise_if_failed()
-    changed = _move_into_group(cib, group, found, neighbour, after="--after" in run.options)
+    changed = _move_into_group(cib, group, resources, neighbour, after="--after" in run.options)
     run.store(_remove_emptied_groups(run, changed))
     wait_for(run, words[0])
 
 
 def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
-    """The CIB without groups that lost their last member; an error ends the run if anything still refers to one."""
-    emptied = [each for each in changed.resources.walk() if each.tag == "group" and not list_members(each)]
-    for each in emptied:
-        changed = changed.edit(find_parent(changed, each) or each, None)
+    """Remove the groups that lost their last member; abort if anything still refers to one."""
+    emptied = [element for element in changed.resources.walk() if element.tag == "group" and not list_members(element)]
+    for emptied_group in emptied:
+        changed = changed.edit(find_parent(changed, emptied_group) or emptied_group, None)
     if emptied and find_schema_violations(changed):
-        for each in emptied:
-            before = find_any_resource(run.cib, each.id)
+        for emptied_group in emptied:
+            before = find_any_resource(run.cib, emptied_group.id)
             inside = [member.id for member in list_members(before)] if before is not None else []
             plural = "s" if len(inside) > 1 else ""
             run.error(
-                f"Unable to move resource{plural} {format_quoted_list(inside)} as it would leave group '{each.id}' empty. "
-                f"Please, use the 'pcs resource ungroup {each.id}' command first."
+                f"Unable to move resource{plural} {format_quoted_list(inside)} "
+                f"as it would leave group '{emptied_group.id}' empty. "
+                f"Please, use the 'pcs resource ungroup {emptied_group.id}' command first."
             )
         run.raise_if_failed()
     return changed
 
 
-def _check_members(run: Invocation, cib: Cib, group: Element, found: list[Element], neighbour: str) -> None:
+def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[Element], neighbour: str) -> None:
     """Report resources that cannot be put into the group, and an invalid neighbour."""
-    for each in found:
-        if each.tag not in ("primitive", "group", "clone", "master", "bundle"):
-            run.error(f"'{each.id}' is not a resource")
-        elif each.tag != "primitive":
-            kind = describe_tag(each.tag)
-            run.error(f"'{each.id}' is {kind} resource, {each.tag} resources cannot be put into a group")
+    for resource in resources:
+        if resource.tag not in ("primitive", "group", "clone", "master", "bundle"):
+            run.error(f"'{resource.id}' is not a resource")
+        elif resource.tag != "primitive":
+            kind = describe_tag(resource.tag)
+            run.error(f"'{resource.id}' is {kind} resource, {resource.tag} resources cannot be put into a group")
         else:
-            around = find_parent(cib, each)
-            if around is not None and around.tag != "group":
-                kind = describe_tag(around.tag)
-                run.error(f"'{each.id}' cannot be put into a group because its parent '{around.id}' is {kind} resource")
+            container = find_parent(cib, resource)
+            if container is not None and container.tag != "group":
+                kind = describe_tag(container.tag)
+                run.error(
+                    f"'{resource.id}' cannot be put into a group because its parent '{container.id}' is {kind} resource"
+                )
     if group.tag != "group":
         run.error(f"'{group.id}' is not a group")
         return
-    ids = [each.id for each in found]
+    ids = [resource.id for resource in resources]
     if not ids:
         run.error(f"Cannot modify group '{group.id}', no resources to add or remove specified")
-    inside = [each.id for each in list_members(group)]
+    inside = [member.id for member in list_members(group)]
     doubled = sorted({id for id in ids if ids.count(id) > 1})
     if doubled:
         run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(doubled)}")
@@ -105,23 +108,24 @@ def _check_members(run: Invocation, cib: Cib, group: Element, found: list[Elemen
         if twice:
             plural = len(twice) > 1
             run.error(
-                f"Cannot add resource{'s' * plural} {format_quoted_list(twice)}, {'they are' if plural else 'it is'} already "
+                f"Cannot add resource{'s' * plural} {format_quoted_list(twice)}, "
+                f"{'they are' if plural else 'it is'} already "
                 f"present in group '{group.id}'"
             )
 
 
-def _move_into_group(cib: Cib, group: Element, found: list[Element], neighbour: str, *, after: bool) -> Cib:
-    """The CIB with the resources moved into the group, next to `neighbour` or at the end."""
+def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbour: str, *, after: bool) -> Cib:
+    """Return the CIB with the resources moved into the group, next to `neighbour` or at the end."""
     if find_any_resource(cib, group.id) is None:
         cib = cib.with_section(cib.resources.with_child(group))
-    for each in found:
-        cib = cib.edit(next(old for old in cib.resources.walk() if old is each), None)
+    for resource in resources:
+        cib = cib.edit(next(old for old in cib.resources.walk() if old is resource), None)
     now = find_any_resource(cib, group.id)
     assert now is not None
     at = len(now.children)
     if neighbour:
-        at = next(index for index, each in enumerate(now.children) if each.id == neighbour) + (1 if after else 0)
-    return cib.edit(now, now.with_children((*now.children[:at], *found, *now.children[at:])))
+        at = next(index for index, child in enumerate(now.children) if child.id == neighbour) + (1 if after else 0)
+    return cib.edit(now, now.with_children((*now.children[:at], *resources, *now.children[at:])))
 
 
 @command("resource group list", options="-f")
@@ -129,8 +133,8 @@ def list_groups(run: Invocation, words: list[str]) -> None:
     """List groups and what is in them."""
     if words:
         raise PcsUsageError
-    for group in (each for each in run.cib.resources.walk() if each.tag == "group"):
-        run.out(" ".join([f"{group.id}:", *(each.id for each in group.all("primitive"))]))
+    for group in (element for element in run.cib.resources.walk() if element.tag == "group"):
+        run.out(" ".join([f"{group.id}:", *(member.id for member in group.all("primitive"))]))
 
 
 @command("resource group delete|remove", "<group id> [<resource id>...]", options="--wait -f")
@@ -153,32 +157,32 @@ def _ungroup(run: Invocation, words: list[str]) -> None:
 
 
 def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) -> Cib:
-    """The CIB with these members (all if `ids` is empty) moved out of the group, to the end of the resources.
+    """Return the CIB with these members (all if `ids` is empty) moved out of the group, to the end of the resources.
 
-    The group is deleted with its last member. Raises Failure if all of several members would leave a cloned group.
+    The group is deleted with its last member. Raises PcsError if all of several members would leave a cloned group.
     """
     group = find_resource(cib, group_id, "group")
     if group is None:
         raise PcsError(f"Group '{group_id}' does not exist")
-    inside = {each.id: each for each in list_members(group)}
+    inside = {member.id: member for member in list_members(group)}
     missing = next((id for id in ids if id not in inside), None)
     if missing is not None:
         raise PcsError(f"Resource '{missing}' does not exist in group '{group_id}'")
     moved = [inside[id] for id in (ids or inside)]
-    around = find_parent(cib, group)
-    if around is not None and len(inside) > 1 and len(moved) == len(inside):
+    container = find_parent(cib, group)
+    if container is not None and len(inside) > 1 and len(moved) == len(inside):
         raise PcsError("Cannot remove all resources from a cloned group")
-    stays = around is not None and len(inside) == 1
-    for each in moved:
-        cib = cib.edit(each, None)
+    stays = container is not None and len(inside) == 1
+    for member in moved:
+        cib = cib.edit(member, None)
     if len(moved) == len(inside):
         emptied = find_resource(cib, group_id, "group")
         assert emptied is not None
         cib = cib.edit(emptied, None)
         if stays:
-            assert around is not None
-            clone = find_any_resource(cib, around.id)
+            assert container is not None
+            clone = find_any_resource(cib, container.id)
             assert clone is not None
             cib = cib.edit(clone, clone.with_child(moved[0]))
-        cib = remove_references(run, cib, group_id, tell=True)
+        cib = remove_references(run, cib, group_id, verbose=True)
     return cib if stays else cib.with_section(cib.resources.with_children((*cib.resources.children, *moved)))

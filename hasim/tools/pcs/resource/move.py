@@ -60,7 +60,7 @@ def clear(run: Invocation, words: list[str]) -> None:
 
 
 def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
-    """The resource, the node and the lifetime that the words name; empty if not given."""
+    """Return the resource, the node and the lifetime that the words name; empty if not given."""
     if not words:
         raise PcsUsageError(f"must specify a resource to {verb}")
     if len(words) > 3:
@@ -78,19 +78,19 @@ def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
 
 
 def _require_resource(run: Invocation, id: str) -> Element | None:
-    """The resource with this id; an error is reported if there is none."""
-    found = find_any_resource(run.cib, id)
-    if found is None:
+    """Return the resource with this id; an error is reported if there is none."""
+    resource = find_any_resource(run.cib, id)
+    if resource is None:
         run.error(format_not_found(run.cib, id, RESOURCE_TAGS))
-    elif found.get("class") == "stonith":
+    elif resource.get("class") == "stonith":
         run.warn_deprecated(
             "Ability of this command to accept stonith device is deprecated and will be removed in a future release."
         )
-    return found
+    return resource
 
 
 def _find_promotable(run: Invocation, element: Element) -> Element | None:
-    """The promotable clone that the element is or that contains it; None if there is none."""
+    """Return the promotable clone that the element is or that contains it; None if there is none."""
     clone = element if element.tag in ("clone", "master") else find_parent_clone(run.cib, element)
     if clone is None:
         return None
@@ -98,7 +98,7 @@ def _find_promotable(run: Invocation, element: Element) -> Element | None:
 
 
 def _check_move(run: Invocation, element: Element | None, node: str = "") -> None:
-    """End the run with an error if the resource cannot be moved."""
+    """Abort if the resource cannot be moved."""
     if element is None:
         return _check_promoted(run, None, node)
     promotable = _find_promotable(run, element)
@@ -115,7 +115,7 @@ def _check_move(run: Invocation, element: Element | None, node: str = "") -> Non
 
 
 def _check_promoted(run: Invocation, element: Element | None, node: str = "") -> None:
-    """End the run if an error was reported, if `--promoted` does not fit the resource, or if there is no such node."""
+    """Abort if an error was reported, if `--promoted` does not fit the resource, or if there is no such node."""
     promotable = _find_promotable(run, element) if element is not None else None
     if element is not None and "--promoted" in run.options and promotable is not element:
         more = f" ({promotable.id})" if promotable is not None else ""
@@ -135,9 +135,9 @@ def _run_crm_resource(run: Invocation, verb: str, id: str, node: str, lifetime: 
         if "not moved: active in" in text and "specify a node" in text:
             raise PcsError("You must specify a node when moving/banning a stopped resource")
         raise PcsError(f"cannot {verb} resource '{id}'\n{text.strip()}")
-    said = _reword_warning(text)
-    if said:
-        run.warn(said)
+    warning = _reword_warning(text)
+    if warning:
+        run.warn(warning)
     if verb == "move" and node:
         run.warn(
             f"A move constraint has been created and the resource '{id}' may or may not move depending on other "
@@ -146,9 +146,9 @@ def _run_crm_resource(run: Invocation, verb: str, id: str, node: str, lifetime: 
 
 
 def _reword_warning(text: str) -> str:
-    """The warning of crm_resource in pcs's wording."""
-    said = text.replace("WARNING: Creating rsc_location constraint", "Creating location constraint")
-    lines = [line.replace(f" {_BAN}", "").rstrip() for line in said.split("\n")]
+    """Return the warning of crm_resource in pcs's wording."""
+    warning = text.replace("WARNING: Creating rsc_location constraint", "Creating location constraint")
+    lines = [line.replace(f" {_BAN}", "").rstrip() for line in warning.split("\n")]
     lines = [f"{line}." if "with a score of" in line and not line.endswith(".") else line for line in lines]
     return "\n".join(line for line in lines if line)
 
@@ -190,15 +190,15 @@ def _move(run: Invocation, id: str, node: str) -> None:
 
 
 def _check_outcome(run: Invocation, moved: Cib, id: str, node: str, before: list[str]) -> None:
-    """Raise Failure if a simulation shows that the resource would not move, or would not stay there."""
+    """Raise PcsError if a simulation shows that the resource would not move, or would not stay there."""
     played = simulate_transition(run, moved).after
-    there = _get_locations(run, played, id)
-    if (node and node not in there) or (not node and there == before):
+    locations = _get_locations(run, played, id)
+    if (node and node not in locations) or (not node and locations == before):
         raise PcsError(
             f"Unable to move resource '{id}' using a location constraint. Current location of the resource may be "
             "affected by some other constraint."
         )
-    if _get_locations(run, simulate_transition(run, _dry_run(run, played, "--clear", id, node)).after, id) != there:
+    if _get_locations(run, simulate_transition(run, _dry_run(run, played, "--clear", id, node)).after, id) != locations:
         raise PcsError(
             f"Unable to ensure that moved resource '{id}' will stay on the same node after a constraint used for "
             "moving it is removed."
@@ -210,7 +210,7 @@ def _get_locations(run: Invocation, cib: Cib, id: str) -> list[str]:
 
 
 def _dry_run(run: Invocation, cib: Cib, action: str, id: str, node: str) -> Cib:
-    """The CIB as crm_resource would change it with this action."""
+    """Return the CIB as crm_resource would change it with this action."""
     copy = CibFile(cib.text())
     trial = Invocation(replace(run.context, cluster=copy), run.options)
     options = ["--node", node] if node else []
@@ -223,11 +223,11 @@ def _dry_run(run: Invocation, cib: Cib, action: str, id: str, node: str) -> Cib:
 
 
 def _report_location(run: Invocation, id: str, node: str, before: list[str]) -> None:
-    """Print where the resource runs; raises Failure if it has not moved."""
+    """Print where the resource runs; raises PcsError if it has not moved."""
     now = find_running_nodes(run, id)
     if not now:
         raise PcsError(f"resource '{id}' is not running on any node")
-    listed = ", ".join(f"'{each}'" for each in now)
+    listed = ", ".join(f"'{location}'" for location in now)
     text = f"resource '{id}' is running on node{'s' * (len(now) > 1)} {listed}"
     if (node and node not in now) or (not node and now == before):
         raise PcsError(text)

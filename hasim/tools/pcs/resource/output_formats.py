@@ -37,13 +37,13 @@ class ResourceSelection:
 
 
 def format_json(chosen: ResourceSelection) -> str:
-    """The resources as one JSON object."""
+    """Return the resources as one JSON object."""
     return json.dumps(
         {
-            "primitives": [_serialize_primitive(each) for each in chosen.primitives],
-            "clones": [_serialize_clone(each) for each in chosen.clones],
-            "groups": [_serialize_group(each) for each in chosen.groups],
-            "bundles": [_serialize_bundle(each) for each in chosen.bundles],
+            "primitives": [_serialize_primitive(primitive) for primitive in chosen.primitives],
+            "clones": [_serialize_clone(clone) for clone in chosen.clones],
+            "groups": [_serialize_group(group) for group in chosen.groups],
+            "bundles": [_serialize_bundle(bundle) for bundle in chosen.bundles],
         }
     )
 
@@ -65,7 +65,7 @@ def _serialize_rule_part(element: Element | None) -> Json | None:
 
 
 def _serialize_rule(element: Element) -> Json:
-    inner = [_serialize_rule(each) for each in element.children if each.tag.endswith(("rule", "expression"))]
+    inner = [_serialize_rule(child) for child in element.children if child.tag.endswith(("rule", "expression"))]
     return {
         "id": element.id,
         "type": element.tag.upper(),
@@ -79,21 +79,21 @@ def _serialize_rule(element: Element) -> Json:
 
 
 def _serialize_sets(element: Element, tag: str) -> list[Json]:
-    found: list[Json] = []
-    for each in element.all(tag):
-        rule = each.first("rule")
-        pairs = sorted(each.all("nvpair"), key=lambda pair: pair.id)
-        found.append(
+    nvsets: list[Json] = []
+    for nvset in element.all(tag):
+        rule = nvset.first("rule")
+        pairs = sorted(nvset.all("nvpair"), key=lambda pair: pair.id)
+        nvsets.append(
             {
-                "id": each.id,
-                "options": _get_attributes(each),
+                "id": nvset.id,
+                "options": _get_attributes(nvset),
                 "rule": None if rule is None else _serialize_rule(rule),
                 "nvpairs": [
                     {"id": pair.id, "name": pair.get("name") or "", "value": pair.get("value") or ""} for pair in pairs
                 ],
             }
         )
-    return found
+    return nvsets
 
 
 def _serialize_attribute_sets(element: Element) -> Json:
@@ -102,7 +102,9 @@ def _serialize_attribute_sets(element: Element) -> Json:
 
 def _serialize_primitive(element: Element) -> Json:
     agent = {"standard": element.get("class"), "provider": element.get("provider"), "type": element.get("type")}
-    operations = [_serialize_operation(each) for holder in element.all("operations") for each in holder.all("op")]
+    operations = [
+        _serialize_operation(operation) for holder in element.all("operations") for operation in holder.all("op")
+    ]
     return {
         "id": element.id,
         "agent_name": agent,
@@ -133,7 +135,7 @@ def _serialize_operation(element: Element) -> Json:
 
 def _serialize_clone(element: Element) -> Json:
     inner = list_members(element)[0].id
-    found: Json = {
+    data: Json = {
         "id": element.id,
         "description": element.get("description"),
         "member_id": inner,
@@ -144,12 +146,12 @@ def _serialize_clone(element: Element) -> Json:
         pairs = sets[0]["nvpairs"]
         assert isinstance(pairs, list)
         pairs.append({"id": "", "name": "promotable", "value": "true"})
-        found["meta_attributes"] = sets
-    return found
+        data["meta_attributes"] = sets
+    return data
 
 
 def _serialize_group(element: Element) -> Json:
-    inner = [each.id for each in list_members(element)]
+    inner = [member.id for member in list_members(element)]
     return {
         "id": element.id,
         "description": element.get("description"),
@@ -161,7 +163,7 @@ def _serialize_group(element: Element) -> Json:
 def _serialize_bundle(element: Element) -> Json:
     container, network = find_container(element), element.first("network")
     inner = list_members(element)
-    storage = [each for part in element.all("storage") for each in part.all("storage-mapping")]
+    storage = [mapping for part in element.all("storage") for mapping in part.all("storage-mapping")]
     return {
         "id": element.id,
         "description": element.get("description"),
@@ -170,9 +172,9 @@ def _serialize_bundle(element: Element) -> Json:
         "container_options": None if container is None else _serialize_container(container),
         "network": None if network is None else _serialize_network(network),
         "port_mappings": [
-            _serialize_port(each) for part in element.all("network") for each in part.all("port-mapping")
+            _serialize_port(mapping) for part in element.all("network") for mapping in part.all("port-mapping")
         ],
-        "storage_mappings": [_serialize_storage(each) for each in storage],
+        "storage_mappings": [_serialize_storage(mapping) for mapping in storage],
         **_serialize_attribute_sets(element),
     }
 
@@ -214,21 +216,21 @@ def _serialize_storage(element: Element) -> Json:
 
 
 def format_commands(chosen: ResourceSelection) -> str:
-    """The commands that create the resources, with line breaks where pcs puts them."""
+    """Return the commands that create the resources, with line breaks where pcs puts them."""
     commands: list[list[str]] = []
     inside: set[str] = set()
     for bundle in chosen.bundles:
         if find_container(bundle) is None:
             continue
         commands.append(_format_bundle_command(bundle))
-        for each in list_members(bundle)[:1]:
-            commands += _format_primitive_commands(each, bundle.id)
-            inside.add(each.id)
-    for each in chosen.primitives:
-        commands += _format_primitive_commands(each, "") if each.id not in inside else []
+        for primitive in list_members(bundle)[:1]:
+            commands += _format_primitive_commands(primitive, bundle.id)
+            inside.add(primitive.id)
+    for primitive in chosen.primitives:
+        commands += _format_primitive_commands(primitive, "") if primitive.id not in inside else []
     for group in chosen.groups:
         words = ["pcs", "resource", "group", "add", group.id]
-        commands.append([_quote(words), *indent_lines([_quote(each.id for each in list_members(group))])])
+        commands.append([_quote(words), *indent_lines([_quote(member.id for member in list_members(group))])])
         meta = _format_set(group, "meta_attributes")
         commands += [[_quote(["pcs", "resource", "meta", group.id]), *indent_lines(meta)]] if meta else []
     for clone in chosen.clones:
@@ -246,10 +248,10 @@ def _format_pairs(pairs: Iterable[tuple[str, str]]) -> str:
 
 
 def _format_set(element: Element, tag: str, keyword: str = "") -> list[str]:
-    """The values of the element's first set with this tag as one line, after `keyword`; nothing if it is empty."""
+    """Format the element's first set with this tag as one line after `keyword`; omit it if it is empty."""
     promotable = [("promotable", "true")] if element.tag == "master" and tag == "meta_attributes" else []
-    found = element.first(tag)
-    pairs = [*(get_pairs(found, by_id=True) if found is not None else []), *promotable]
+    nvset = element.first(tag)
+    pairs = [*(get_pairs(nvset, by_id=True) if nvset is not None else []), *promotable]
     return [" ".join([*([keyword] if keyword else []), _format_pairs(pairs)])] if pairs else []
 
 
@@ -258,11 +260,12 @@ def _format_primitive_commands(element: Element, bundle: str) -> list[list[str]]
     parts = [element.get("class"), element.get("provider"), element.get("type")]
     agent = element.get("type") or "" if stonith else ":".join(part for part in parts if part)
     words = ["pcs", "stonith" if stonith else "resource", "create", "--no-default-ops", "--force", "--"]
-    operations = [each for holder in element.all("operations") for each in holder.all("op")]
+    operations = [operation for holder in element.all("operations") for operation in holder.all("op")]
     lines = _format_set(element, "instance_attributes")
     lines += ["op"] if operations else []
     lines += indent_lines(
-        f"{each.get('name')} {_format_pairs(get_operation_pairs(each, with_id=True))}" for each in operations
+        f"{operation.get('name')} {_format_pairs(get_operation_pairs(operation, with_id=True))}"
+        for operation in operations
     )
     lines += [*_format_set(element, "meta_attributes", "meta"), *([f"bundle {bundle}"] if bundle else [])]
     commands = [[_quote([*words, element.id, agent]), *indent_lines(lines)]]
@@ -279,9 +282,9 @@ def _format_bundle_command(element: Element) -> list[str]:
     for network in element.all("network")[:1]:
         pairs = get_network_pairs(network)
         lines += [f"network {_format_pairs(pairs)}"] if pairs else []
-    ports = [each for part in element.all("network") for each in part.all("port-mapping")]
-    storage = [each for part in element.all("storage") for each in part.all("storage-mapping")]
-    lines += [f"port-map {_format_pairs(get_port_pairs(each))}" for each in ports]
-    lines += [f"storage-map {_format_pairs(get_storage_pairs(each))}" for each in storage]
+    ports = [mapping for part in element.all("network") for mapping in part.all("port-mapping")]
+    storage = [mapping for part in element.all("storage") for mapping in part.all("storage-mapping")]
+    lines += [f"port-map {_format_pairs(get_port_pairs(mapping))}" for mapping in ports]
+    lines += [f"storage-map {_format_pairs(get_storage_pairs(mapping))}" for mapping in storage]
     lines += _format_set(element, "meta_attributes", "meta")
     return [_quote(["pcs", "resource", "bundle", "create", element.id]), *indent_lines(lines)]

@@ -1,4 +1,4 @@
-"""Creates primitives, with the operations that their agent's metadata advises."""
+"""Creates primitives, with the operations that their agent's metadata recommends."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ Operation = dict[str, str]
 
 
 def get_default_interval(name: str) -> str:
-    """The interval of an operation for which none is given."""
+    """Return the interval of an operation for which none is given."""
     return "60s" if name == "monitor" else "0s"
 
 
 def make_primitive(
     run: Invocation,
     id: str,
-    found: ResolvedAgent,
+    resolved: ResolvedAgent,
     parameters: Mapping[str, str],
     operations: Sequence[Operation],
     meta: Mapping[str, str],
@@ -53,60 +53,67 @@ def make_primitive(
     default_operations: bool,
     kind: str = "resource",
 ) -> Element:
-    """Make a new primitive; errors end the run if anything about it is wrong."""
+    """Make a new primitive; abort if anything about it is wrong."""
     used = collect_used_ids(run.cib)
     if id in used:
         run.abort(f"'{id}' already exists")
     problem = find_id_error(id, f"{kind} name")
     if problem:
         run.abort(problem)
-    described = _collect_operations(run, found, operations, default_operations)
-    check_new(run, found, parameters, kind)
+    described = _collect_operations(run, resolved, operations, default_operations)
+    check_new(run, resolved, parameters, kind)
     run.raise_if_failed()
-    attributes = {"id": id, "class": found.name.standard, "type": found.name.type}
-    if found.name.provider:
-        attributes["provider"] = found.name.provider
+    attributes = {"id": id, "class": resolved.name.standard, "type": resolved.name.type}
+    if resolved.name.provider:
+        attributes["provider"] = resolved.name.provider
     primitive = Element("primitive", attributes)
     used.add(id)
     if parameters:
         primitive = primitive.with_child(make_nvset("instance_attributes", primitive, parameters.items(), used))
     if meta:
         primitive = primitive.with_child(make_nvset("meta_attributes", primitive, meta.items(), used))
-    ordered = sorted(described, key=lambda each: each["name"])
-    elements = [build_operation_element(run, primitive, each, used) for each in ordered]
+    ordered = sorted(described, key=lambda operation: operation["name"])
+    elements = [build_operation_element(run, primitive, operation, used) for operation in ordered]
     return primitive.with_child(Element("operations", {}, tuple(elements)))
 
 
 def _collect_operations(
-    run: Invocation, found: ResolvedAgent, given: Sequence[Operation], defaults: bool
+    run: Invocation, resolved: ResolvedAgent, given: Sequence[Operation], defaults: bool
 ) -> list[Operation]:
-    """The given operations, checked and completed, and those that the agent advises in addition."""
-    normal = [_normalize_operation(each) for each in given]
-    for each, typed in zip(normal, given, strict=True):
-        _check_operation(run, found, each, typed)
-    for each in normal:
-        if "role" in each:
-            each["role"] = get_schema_role(run.cib, each["role"])
+    """Return the given operations, checked and completed, and those that the agent recommends in addition."""
+    normal = [_normalize_operation(operation) for operation in given]
+    for operation, typed in zip(normal, given, strict=True):
+        _check_operation(run, resolved, operation, typed)
+    for operation in normal:
+        if "role" in operation:
+            operation["role"] = get_schema_role(run.cib, operation["role"])
     _check_intervals(run, normal)
     run.raise_if_failed()
-    names = {each.get("name") for each in normal}
-    more = [each for each in _list_advised_operations(run.cib, found, defaults) if each["name"] not in names]
+    names = {operation.get("name") for operation in normal}
+    more = [
+        operation
+        for operation in _list_advised_operations(run.cib, resolved, defaults)
+        if operation["name"] not in names
+    ]
     _deduplicate_intervals(run, more)
-    return [{**each, "interval": each.get("interval") or get_default_interval(each["name"])} for each in normal] + more
+    return [
+        {**operation, "interval": operation.get("interval") or get_default_interval(operation["name"])}
+        for operation in normal
+    ] + more
 
 
 def _normalize_operation(operation: Operation) -> Operation:
-    """The operation with its values in the spelling that the schema uses."""
+    """Return the operation with its values in the spelling that the schema uses."""
     change = {"role": str.capitalize, "on-fail": str.lower, "record-pending": str.lower, "enabled": str.lower}
     return {name: change[name](value) if name in change else value for name, value in operation.items()}
 
 
-def _check_operation(run: Invocation, found: ResolvedAgent, operation: Operation, typed: Operation) -> None:
+def _check_operation(run: Invocation, resolved: ResolvedAgent, operation: Operation, typed: Operation) -> None:
     unknown = [name for name in operation if name not in _ATTRIBUTES]
     if unknown:
         run.error(format_invalid_options(unknown, _ATTRIBUTES, "resource operation"))
-    usual = _ANYWHERE if found.name.standard == "ocf" and found.agent is not None else ()
-    actions = sorted({*(each.name for each in found.actions), *usual})
+    usual = _ANYWHERE if resolved.name.standard == "ocf" and resolved.agent is not None else ()
+    actions = sorted({*(action.name for action in resolved.actions), *usual})
     if operation["name"] not in actions:
         run.report_unknown(format_invalid_value("operation name", typed["name"], format_quoted_list(actions)))
     allowed = {"role": ROLES, "on-fail": _ON_FAIL, "record-pending": _BOOLEAN, "enabled": _BOOLEAN}
@@ -129,9 +136,9 @@ def _check_operation(run: Invocation, found: ResolvedAgent, operation: Operation
 def _check_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
     """Report operations with the same name and the same interval."""
     seen: dict[str, dict[int | None, list[str]]] = {}
-    for each in operations:
-        interval = each.get("interval", get_default_interval(each["name"]))
-        seen.setdefault(each["name"], {}).setdefault(read_duration(interval), []).append(interval)
+    for operation in operations:
+        interval = operation.get("interval", get_default_interval(operation["name"]))
+        seen.setdefault(operation["name"], {}).setdefault(read_duration(interval), []).append(interval)
     doubled = [
         f"{name} with intervals {', '.join(intervals)}"
         for name in sorted(seen)
@@ -143,44 +150,45 @@ def _check_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
         run.error(f"multiple specification of the same operation with the same interval:\n{lines}")
 
 
-def _list_advised_operations(cib: Cib, found: ResolvedAgent, defaults: bool) -> list[Operation]:
-    """The operations that the agent's metadata advises; without `defaults` only monitors."""
-    if not defaults or found.name.standard == "stonith":
-        chosen = [each for each in found.actions if each.name == "monitor"]
+def _list_advised_operations(cib: Cib, resolved: ResolvedAgent, defaults: bool) -> list[Operation]:
+    """Return the operations that the agent's metadata recommends; without `defaults` only monitors."""
+    if not defaults or resolved.name.standard == "stonith":
+        chosen = [action for action in resolved.actions if action.name == "monitor"]
     else:
-        chosen = [each for each in found.actions if each.name not in _ONCE]
-    if not any(each.name == "monitor" for each in chosen):
+        chosen = [action for action in resolved.actions if action.name not in _ONCE]
+    if not any(operation.name == "monitor" for operation in chosen):
         chosen.append(AgentAction("monitor", {}))
-    return [_to_operation(cib, each) for each in chosen]
+    return [_to_operation(cib, operation) for operation in chosen]
 
 
 def _to_operation(cib: Cib, action: AgentAction) -> Operation:
     advised = action.advised
-    found = {"name": action.name, "interval": advised.get("interval") or get_default_interval(action.name)}
+    operation = {"name": action.name, "interval": advised.get("interval") or get_default_interval(action.name)}
     for name in ("timeout", "role", "start-delay"):
         if advised.get(name):
-            found[name] = get_schema_role(cib, advised[name]) if name == "role" else advised[name]
+            operation[name] = get_schema_role(cib, advised[name]) if name == "role" else advised[name]
     if advised.get("depth") not in (None, "", "0"):
-        found[CHECK_LEVEL] = advised["depth"]
-    return found
+        operation[CHECK_LEVEL] = advised["depth"]
+    return operation
 
 
 def _deduplicate_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
     """Lengthen the interval of operations that have the same name and interval as an earlier one."""
     used: dict[str, set[int]] = {}
-    for each in operations:
-        milliseconds = read_duration(each["interval"])
+    for operation in operations:
+        milliseconds = read_duration(operation["interval"])
         if milliseconds is None:
             continue
-        seconds, taken = milliseconds // 1000, used.setdefault(each["name"], set())
+        seconds, taken = milliseconds // 1000, used.setdefault(operation["name"], set())
         if seconds in taken:
             while seconds in taken:
                 seconds += 1
             run.warn(
-                f"changing a {each['name']} operation interval from {each['interval']} to {seconds} to make the "
+                f"changing a {operation['name']} operation interval from "
+                f"{operation['interval']} to {seconds} to make the "
                 "operation unique"
             )
-            each["interval"] = str(seconds)
+            operation["interval"] = str(seconds)
         taken.add(seconds)
 
 

@@ -78,25 +78,25 @@ def clear(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_constraints(run: Invocation, cib: Cib) -> Cib:
-    """The CIB without the constraints that `relocate run` created."""
-    for each in cib.constraints.all("rsc_location"):
-        if each.id.startswith(_PREFIX):
-            run.err(f"Removing constraint {each.id}")
-            cib = cib.edit(each, None)
+    """Return the CIB without the constraints that `relocate run` created."""
+    for constraint in cib.constraints.all("rsc_location"):
+        if constraint.id.startswith(_PREFIX):
+            run.err(f"Removing constraint {constraint.id}")
+            cib = cib.edit(constraint, None)
     return cib
 
 
 def _clear_stickiness(run: Invocation, ids: Sequence[str]) -> tuple[Cib, set[str]]:
-    """The CIB with a stickiness of 0 for these resources (all if no ids are given), and the ids of those changed."""
+    """Set the stickiness of these resources (default: all) to 0; return the CIB and the changed ids."""
     cib = run.cib
-    found = [each for tag in _TAGS for each in cib.resources.walk() if each.tag == tag]
-    chosen = [each for each in found if not ids or each.id in ids]
-    missing = sorted(set(ids) - {each.id for each in chosen})
+    resources = [resource for tag in _TAGS for resource in cib.resources.walk() if resource.tag == tag]
+    chosen = [resource for resource in resources if not ids or resource.id in ids]
+    missing = sorted(set(ids) - {resource.id for resource in chosen})
     for id in missing:
         run.err(f"Error: unable to find a resource/clone/group: {id}")
     if missing:
         raise PcsExit
-    changed = {inner.id for each in chosen for inner in each.walk() if inner.tag in _TAGS}
+    changed = {inner.id for resource in chosen for inner in resource.walk() if inner.tag in _TAGS}
     for id in changed:
         element = find_any_resource(cib, id)
         assert element is not None
@@ -105,41 +105,43 @@ def _clear_stickiness(run: Invocation, ids: Sequence[str]) -> tuple[Cib, set[str
 
 
 def _zero_stickiness(element: Element, used: set[str]) -> Element:
-    """The element with its resource-stickiness set to 0."""
+    """Return the element with its resource-stickiness set to 0."""
     present = element.first("meta_attributes")
     attributes = present or Element("meta_attributes", {"id": make_unique_id(f"{element.id}-meta_attributes", used)})
     changed = update_nvset(attributes, [("resource-stickiness", "0")], used)
     if present is None:
         return element.with_child(changed)
-    return element.with_children(changed if each is present else each for each in element.children)
+    return element.with_children(changed if child is present else child for child in element.children)
 
 
 def _find_locations(run: Invocation, ids: Sequence[str]) -> list[_PreferredLocation]:
-    """The places of all resources that a simulation without stickiness starts, migrates or promotes."""
+    """Return the places of all resources that a simulation without stickiness starts, migrates or promotes."""
     cib, changed = _clear_stickiness(run, ids)
     played = simulate_transition(run, cib)
-    found: dict[str, _PreferredLocation] = {}
-    for each in played.operations:
-        if each.kind not in ("start", "promote", "migrate_from"):
+    locations: dict[str, _PreferredLocation] = {}
+    for operation in played.operations:
+        if operation.kind not in ("start", "promote", "migrate_from"):
             continue
-        place = found.get(each.name) or _make_location(played.after, each)
+        place = locations.get(operation.name) or _make_location(played.after, operation)
         if place is None:
             continue
-        found[each.name] = place
-        if each.kind == "promote":
-            place.promoted = each.node
+        locations[operation.name] = place
+        if operation.kind == "promote":
+            place.promoted = operation.node
         else:
-            place.node = each.node
-    return [each for each in found.values() if not ids or {each.resource, each.constrained} & changed]
+            place.node = operation.node
+    return [
+        location for location in locations.values() if not ids or {location.resource, location.constrained} & changed
+    ]
 
 
 def _make_location(cib: Cib, operation: SimulatedOperation) -> _PreferredLocation | None:
-    """The place for the resource of an operation, still without a node."""
+    """Return the place for the resource of an operation, still without a node."""
     element = find_any_resource(cib, operation.resource.partition(":")[0])
     if element is None:
         return None
-    around = find_parent_clone(cib, element) or find_parent_bundle(cib, element)
-    return _PreferredLocation(operation.resource, (around or element).id)
+    container = find_parent_clone(cib, element) or find_parent_bundle(cib, element)
+    return _PreferredLocation(operation.resource, (container or element).id)
 
 
 def _relocate(run: Invocation, words: list[str], *, dry: bool) -> None:
@@ -147,10 +149,13 @@ def _relocate(run: Invocation, words: list[str], *, dry: bool) -> None:
     warn_about_stonith(run, words)
     cib = run.cib
     places = _find_locations(run, words)
-    for each in places:
-        role = " role=Promoted" if not each.node else ""
-        run.err(f"Creating location constraint: {each.constrained} prefers {each.node or each.promoted}=INFINITY{role}")
-        cib = cib.with_section(cib.constraints.with_child(_build_constraint(cib, each)))
+    for location in places:
+        role = " role=Promoted" if not location.node else ""
+        run.err(
+            f"Creating location constraint: {location.constrained} prefers "
+            f"{location.node or location.promoted}=INFINITY{role}"
+        )
+        cib = cib.with_section(cib.constraints.with_child(_build_constraint(cib, location)))
     if not places:
         return
     if not dry:

@@ -1,4 +1,4 @@
-"""`pcs resource config` and `show_resource_status`, and the functions behind the same commands of `pcs stonith`."""
+"""`pcs resource config` and `status`, and the implementation of the same `pcs stonith` commands."""
 
 from __future__ import annotations
 
@@ -21,33 +21,39 @@ _FORMATS = ("text", "cmd", "json")
 
 
 def format_config(run: Invocation, *, stonith: bool) -> list[str]:
-    """The configuration of all resources, or with `stonith` of all fence devices, as lines."""
-    return _format_selection(_select_all(run.cib, stonith), lambda each: stonith or find_parent(run.cib, each) is None)
+    """Return the configuration of all resources, or with `stonith` of all fence devices, as lines."""
+    return _format_selection(
+        _select_all(run.cib, stonith), lambda element: stonith or find_parent(run.cib, element) is None
+    )
 
 
 def _format_selection(chosen: ResourceSelection, is_told: Callable[[Element], bool]) -> list[str]:
-    """The lines for those of the chosen resources for which `is_told` is true."""
+    """Return the lines for those of the chosen resources for which `is_told` is true."""
     everything = (*chosen.primitives, *chosen.groups, *chosen.clones, *chosen.bundles)
-    return [line for each in everything if is_told(each) for line in format_resource(each)]
+    return [line for resources in everything if is_told(resources) for line in format_resource(resources)]
 
 
 def _select_all(cib: Cib, stonith: bool) -> ResourceSelection:
-    """All resources, or all fence devices, by kind."""
-    found = [each for each in cib.resources.walk() if each.tag in RESOURCE_TAGS]
-    primitives = [each for each in found if each.tag == "primitive"]
-    devices = [each for each in primitives if each.get("class") == "stonith"]
+    """Return all resources, or all fence devices, by kind."""
+    resources = [element for element in cib.resources.walk() if element.tag in RESOURCE_TAGS]
+    primitives = [element for element in resources if element.tag == "primitive"]
+    devices = [primitive for primitive in primitives if primitive.get("class") == "stonith"]
     if stonith:
         return ResourceSelection(devices, (), (), ())
-    others = [each for each in primitives if each not in devices or find_parent(cib, each) is not None]
-    clones = [each for tag in ("clone", "master") for each in found if each.tag == tag]
-    groups, bundles = ([each for each in found if each.tag == tag] for tag in ("group", "bundle"))
+    others = [
+        primitive for primitive in primitives if primitive not in devices or find_parent(cib, primitive) is not None
+    ]
+    clones = [element for tag in ("clone", "master") for element in resources if element.tag == tag]
+    groups, bundles = ([element for element in resources if element.tag == tag] for tag in ("group", "bundle"))
     return ResourceSelection(others, groups, clones, bundles)
 
 
 def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str], label: str) -> ResourceSelection:
-    """Those with these ids and their members, sorted by id; warns of unknown ids."""
+    """Return those with these ids and their members, sorted by id; warns of unknown ids."""
     everything = {
-        each.id: each for kind in (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles) for each in kind
+        element.id: element
+        for kind in (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles)
+        for element in kind
     }
     for id in dict.fromkeys(ids):
         if id not in everything:
@@ -57,7 +63,10 @@ def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str]
         raise PcsUsageError(f"No {label} found")
     kinds = (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles)
     return ResourceSelection(
-        *(sorted((each for each in kind if each.id in wanted), key=lambda each: each.id) for kind in kinds)
+        *(
+            sorted((element for element in kind if element.id in wanted), key=lambda element: element.id)
+            for kind in kinds
+        )
     )
 
 
@@ -65,10 +74,10 @@ def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
     """Print the configuration of the resources (or fence devices) with these ids, or of all."""
     form = run.options.get("--output-format", "text")
     chosen = _select_all(run.cib, stonith)
-    for each in chosen.bundles:
-        if find_container(each) is None:
+    for bundle in chosen.bundles:
+        if find_container(bundle) is None:
             run.warn(
-                f"Bundle '{each.id}' uses unsupported container type. Supported container types are: 'docker', "
+                f"Bundle '{bundle.id}' uses unsupported container type. Supported container types are: 'docker', "
                 "'podman', 'rkt'"
             )
     if ids:
@@ -78,18 +87,18 @@ def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
             f"Unknown value '{form}' for '--output-format' option. Supported values are: {format_quoted_list(_FORMATS)}"
         )
     if form == "cmd":
-        for each in chosen.bundles:
-            if find_container(each) is None:
+        for bundle in chosen.bundles:
+            if find_container(bundle) is None:
                 run.warn(
-                    f"Bundle resource '{each.id}' uses unsupported container type, therefore pcs is unable to create "
+                    f"Bundle resource '{bundle.id}' uses unsupported container type, therefore pcs is unable to create "
                     "it. The resource will be omitted."
                 )
         text = format_commands(chosen)
     elif form == "json":
         text = format_json(chosen)
     else:
-        tops = {each.id for each in run.cib.resources.walk() if stonith or find_parent(run.cib, each) is None}
-        text = "\n".join(_format_selection(chosen, lambda each: each.id in (ids or tops)))
+        tops = {element.id for element in run.cib.resources.walk() if stonith or find_parent(run.cib, element) is None}
+        text = "\n".join(_format_selection(chosen, lambda element: element.id in (ids or tops)))
     if text:
         run.out(text)
 
@@ -120,15 +129,15 @@ def show_status(run: Invocation, words: list[str], *, stonith: bool) -> None:
     options += ["--node", node] if node else []
     status, text = run.run_program("crm_mon", *options)
     if status:
-        what = f"status of '{id}'" if id else "cluster status"
-        raise PcsError(f"unable to get {what} from crm_mon\n{text.rstrip()}")
+        description = f"status of '{id}'" if id else "cluster status"
+        raise PcsError(f"unable to get {description} from crm_mon\n{text.rstrip()}")
     _print_status(run, text.split("\n"), id, node or "", stonith)
 
 
 def _print_status(run: Invocation, lines: list[str], id: str, node: str, stonith: bool) -> None:
     """Print the part of crm_mon's output that is about resources, or about fence devices."""
     nothing = "NO stonith devices configured" if stonith else "NO resources configured"
-    header = inside = told = False
+    header = inside = printed = False
     for line in lines:
         if line in ("  * No active resources", "No active resources"):
             return run.out("No active resources")
@@ -143,9 +152,9 @@ def _print_status(run: Invocation, lines: list[str], id: str, node: str, stonith
         elif line == "" and header:
             header, inside = False, True
         elif line == "" and inside:
-            return None if told else run.out(nothing)
+            return None if printed else run.out(nothing)
         elif inside and (id or ("stonith:" in line) == stonith):
-            told = True
+            printed = True
             run.out(line)
     return None
 
@@ -154,8 +163,8 @@ def _register_removed_show(noun: str) -> None:
     """Define the command `<noun> show`, which only says what has replaced it."""
 
     def run_it(run: Invocation, words: list[str]) -> None:
-        told = "config" if words or "--full" in run.options else "status"
-        instead = "pcs resource group list" if "--groups" in run.options else f"pcs {noun} {told}"
+        replacement = "config" if words or "--full" in run.options else "status"
+        instead = "pcs resource group list" if "--groups" in run.options else f"pcs {noun} {replacement}"
         raise PcsUsageError(f"This command has been replaced with '{instead}'. See 'man pcs' -> Changes in pcs-0.11.")
 
     run_it.__doc__ = f"What this once showed, `{noun} status` and `{noun} config` show."

@@ -1,7 +1,4 @@
-"""Commands that change or show the state of resources.
-
-`pcs resource enable`, `manage`, `unmanage`, `restart`, `cleanup`, `refresh`, `show_failcounts` and `debug-*`.
-"""
+"""`pcs resource enable`, `manage`, `unmanage`, `restart`, `cleanup`, `refresh`, `failcount` and `debug-*`."""
 
 from __future__ import annotations
 
@@ -32,28 +29,28 @@ _RERUN = "Re-run with '--monitor' to enable them."
 
 
 def resolve_resources(run: Invocation, ids: list[str]) -> list[Element]:
-    """The resources with these ids, and those in tags with these ids; reports ids that do not exist."""
-    cib, found = run.cib, []
+    """Return the resources with these ids, and those in tags with these ids; reports ids that do not exist."""
+    cib, resources = run.cib, []
     for id in ids:
         element = find_any_resource(cib, id)
-        tag = next((each for each in cib.section("tags").all("tag") if each.id == id), None)
+        tag = next((candidate for candidate in cib.section("tags").all("tag") if candidate.id == id), None)
         if element is not None:
-            found.append(element)
+            resources.append(element)
         elif tag is not None:
-            inside = (find_any_resource(cib, each.id) for each in tag.children)
-            found += [each for each in inside if each is not None]
+            inside = (find_any_resource(cib, reference.id) for reference in tag.children)
+            resources += [resource for resource in inside if resource is not None]
         else:
             run.error(format_not_found(cib, id, (*RESOURCE_TAGS, "tag")))
-    return list({each.id: each for each in found}.values())
+    return list({resource.id: resource for resource in resources}.values())
 
 
 def list_unique_ids(elements: list[Element]) -> list[str]:
-    """The ids of the elements without duplicates."""
-    return list(dict.fromkeys(each.id for each in elements))
+    """Return the ids of the elements without duplicates."""
+    return list(dict.fromkeys(resource.id for resource in elements))
 
 
 def set_meta_for_all(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
-    """The CIB with this meta-attribute set for all these resources; an empty value deletes it."""
+    """Return the CIB with this meta-attribute set for all these resources; an empty value deletes it."""
     for id in ids:
         element = find_any_resource(cib, id)
         assert element is not None
@@ -71,20 +68,24 @@ def warn_unmanaged(run: Invocation, ids: list[str]) -> None:
 
 
 def _is_managed(cib: Cib, element: Element) -> bool:
-    """Whether the cluster manages a resource, according to its configuration, its containers and its members."""
+    """Return whether the cluster manages a resource, according to its configuration, its containers and its members."""
     if get_value(cib.crm_config, "cluster_property_set", "maintenance-mode") in ("true", "yes", "on", "1", "y"):
         return False
     chain = [element]
     while (outer := find_parent(cib, chain[-1])) is not None:
         chain.append(outer)
-    if any(is_true(get_value(each, "meta_attributes", "maintenance").lower()) for each in (*chain, *element.walk())):
+    if any(
+        is_true(get_value(candidate, "meta_attributes", "maintenance").lower())
+        for candidate in (*chain, *element.walk())
+    ):
         return False
-    said = [text for each in chain if (text := get_value(each, "meta_attributes", "is-managed"))]
-    inside = [each for each in element.walk() if each.tag == "primitive" and each is not element]
-    if said and not is_true(said[0]):
+    values = [text for candidate in chain if (text := get_value(candidate, "meta_attributes", "is-managed"))]
+    inside = [candidate for candidate in element.walk() if candidate.tag == "primitive" and candidate is not element]
+    if values and not is_true(values[0]):
         return False
     return not any(
-        get_value(each, "meta_attributes", "is-managed").lower() in ("false", "no", "off", "0") for each in inside
+        get_value(candidate, "meta_attributes", "is-managed").lower() in ("false", "no", "off", "0")
+        for candidate in inside
     )
 
 
@@ -101,21 +102,21 @@ def enable(run: Invocation, words: list[str]) -> None:
     """Allow resources or fence devices to be started, by deleting their target-role."""
     if not words:
         raise PcsUsageError("You must specify resource(s) to enable")
-    found = resolve_resources(run, words)
+    resources = resolve_resources(run, words)
     ids: list[str] = []
-    for each in found:
-        around = find_parent(run.cib, each)
-        ids.append(each.id)
-        if each.tag in ("clone", "master", "bundle"):
-            ids += [inner.id for inner in list_members(each)[:1]]
-        elif around is not None and around.tag in ("clone", "master", "bundle"):
-            ids.append(around.id)
+    for resource in resources:
+        container = find_parent(run.cib, resource)
+        ids.append(resource.id)
+        if resource.tag in ("clone", "master", "bundle"):
+            ids += [inner.id for inner in list_members(resource)[:1]]
+        elif container is not None and container.tag in ("clone", "master", "bundle"):
+            ids.append(container.id)
     ids = list(dict.fromkeys(ids))
     warn_unmanaged(run, ids)
     run.raise_if_failed()
     run.store(set_meta_for_all(run.cib, ids, "target-role", ""))
-    for each in found:
-        wait_for(run, each.id)
+    for resource in resources:
+        wait_for(run, resource.id)
 
 
 @command("resource unmanage", "<resource or tag id>...", options="-f --monitor")
@@ -124,10 +125,10 @@ def unmanage(run: Invocation, words: list[str]) -> None:
     if not words:
         raise PcsUsageError("You must specify resource(s) to unmanage")
     warn_about_stonith(run, words)
-    found = resolve_resources(run, words)
-    primitives = [inner for each in found for inner in each.walk() if inner.tag == "primitive"]
+    resources = resolve_resources(run, words)
+    primitives = [inner for resource in resources for inner in resource.walk() if inner.tag == "primitive"]
     run.raise_if_failed()
-    bundles = [each for each in found if each.tag == "bundle"]
+    bundles = [resource for resource in resources if resource.tag == "bundle"]
     cib = set_meta_for_all(run.cib, list_unique_ids([*bundles, *primitives]), "is-managed", "false")
     run.store(_set_monitors_enabled(cib, list_unique_ids(primitives), "false") if "--monitor" in run.options else cib)
 
@@ -138,36 +139,36 @@ def manage(run: Invocation, words: list[str]) -> None:
     if not words:
         raise PcsUsageError("You must specify resource(s) to manage")
     warn_about_stonith(run, words)
-    found = resolve_resources(run, words)
+    resources = resolve_resources(run, words)
     chosen: list[Element] = []
-    for each in found:
-        chosen += [inner for inner in each.walk() if inner.tag in RESOURCE_TAGS]
-        outer = find_parent(run.cib, each)
+    for resource in resources:
+        chosen += [inner for inner in resource.walk() if inner.tag in RESOURCE_TAGS]
+        outer = find_parent(run.cib, resource)
         while outer is not None:
             chosen.append(outer)
             outer = find_parent(run.cib, outer)
     ids = list_unique_ids(chosen)
     cib = set_meta_for_all(run.cib, ids, "is-managed", "")
     if "--monitor" in run.options:
-        cib = _set_monitors_enabled(cib, [each.id for each in chosen if each.tag == "primitive"], None)
-    for each in sorted(found, key=lambda each: each.id):
-        _warn_without_monitors(run, cib, each)
+        cib = _set_monitors_enabled(cib, [resource.id for resource in chosen if resource.tag == "primitive"], None)
+    for resource in sorted(resources, key=lambda resource: resource.id):
+        _warn_without_monitors(run, cib, resource)
     run.raise_if_failed()
     run.store(cib)
 
 
 def _set_monitors_enabled(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
-    """The CIB with the attribute `enabled` of these resources' monitors set, or deleted if None."""
+    """Return the CIB with the attribute `enabled` of these resources' monitors set, or deleted if None."""
     for id in ids:
         element = find_any_resource(cib, id)
         assert element is not None
-        for each in [op for op in element.walk() if op.tag == "op" and op.get("name") == "monitor"]:
-            cib = cib.edit(each, each.with_attributes({"enabled": enabled}))
+        for monitor in [op for op in element.walk() if op.tag == "op" and op.get("name") == "monitor"]:
+            cib = cib.edit(monitor, monitor.with_attributes({"enabled": enabled}))
     return cib
 
 
 def _warn_without_monitors(run: Invocation, cib: Cib, element: Element) -> None:
-    for inner in (each for each in element.walk() if each.tag == "primitive"):
+    for inner in (descendant for descendant in element.walk() if descendant.tag == "primitive"):
         now = find_any_resource(cib, inner.id)
         assert now is not None
         monitors = [op for op in now.walk() if op.tag == "op" and op.get("name") == "monitor"]
@@ -226,7 +227,7 @@ def refresh(run: Invocation, words: list[str]) -> None:
 
 
 def _parse_cleanup_arguments(words: list[str], names: tuple[str, ...]) -> tuple[str, dict[str, str]]:
-    """The resource id (empty if none is given) and the options that the words contain."""
+    """Return the resource id (empty if none is given) and the options that the words contain."""
     named = bool(words) and "=" not in words[0]
     return (words[0] if named else ""), parse_allowed_assignments(words[1:] if named else words, names)
 
@@ -238,8 +239,8 @@ def _clear_history(run: Invocation, action: str, id: str, options: list[str], pr
     strict = ["--force"] if "--strict" in run.options else []
     status, text = run.run_program("crm_resource", action, *options, *strict)
     if status:
-        what = f": {id}" if id else "s"
-        raise PcsError(f"{problem}{what}\n{text.strip()}")
+        suffix = f": {id}" if id else "s"
+        raise PcsError(f"{problem}{suffix}\n{text.strip()}")
     run.err(text.strip())
 
 
@@ -290,7 +291,7 @@ def _run_agent(run: Invocation, words: list[str], name: str) -> None:
     if element is None:
         raise PcsError(f"unable to find a resource/clone/group/bundle: {id}")
     warn_about_stonith(run, [id])
-    inner = ",".join(each.id for each in list_members(element))
+    inner = ",".join(member.id for member in list_members(element))
     if element.tag == "bundle":
         raise PcsError(f"unable to {action} a bundle" + (f", try the bundle's resource: {inner}" if inner else ""))
     if element.tag == "group":

@@ -1,4 +1,4 @@
-"""`pcs resource update`, `update_meta`, `manage_utilization` and `op`."""
+"""`pcs resource update`, `meta`, `utilization` and `op`."""
 
 from __future__ import annotations
 
@@ -52,28 +52,28 @@ def update_resource(run: Invocation, words: list[str]) -> None:
     if len(words) < 2:
         raise PcsUsageError
     id, cib = words[0], run.cib
-    found = find_resource(cib, id, "primitive")
-    if found is None:
+    primitive = find_resource(cib, id, "primitive")
+    if primitive is None:
         clone = find_resource(cib, id, "clone", "master")
         if clone is None or not list_members(clone):
             raise PcsError(f"Unable to find resource: {id}")
         return _update_clone(run, clone, words[1:])
     values, operations, meta = _split_arguments(words[1:])
-    _check(run, found, dict(values))
-    cib = set_values(cib, found, "instance_attributes", values)
+    _check(run, primitive, dict(values))
+    cib = set_values(cib, primitive, "instance_attributes", values)
     cib = set_values(cib, _require_primitive(cib, id), "meta_attributes", meta)
     cib = _ensure_operations(cib, id)
-    for each in operations:
-        cib = _update_operation(run, cib, id, each)
+    for operation_words in operations:
+        cib = _update_operation(run, cib, id, operation_words)
     run.store(cib)
     wait_for(run, id)
     return None
 
 
 def _require_primitive(cib: Cib, id: str) -> Element:
-    found = find_resource(cib, id, "primitive")
-    assert found is not None
-    return found
+    primitive = find_resource(cib, id, "primitive")
+    assert primitive is not None
+    return primitive
 
 
 def _split_arguments(words: list[str]) -> tuple[Pairs, list[list[str]], Pairs]:
@@ -98,14 +98,14 @@ def _split_arguments(words: list[str]) -> tuple[Pairs, list[list[str]], Pairs]:
     return parse_option_pairs(values), operations, parse_option_pairs(meta)
 
 
-def _check(run: Invocation, found: Element, given: dict[str, str]) -> None:
-    agent = resolve_resource_agent(found)
+def _check(run: Invocation, primitive: Element, given: dict[str, str]) -> None:
+    agent = resolve_resource_agent(primitive)
     if agent.agent is None:
         run.report_unknown(format_missing_agent(agent.name))
         run.exit_if_failed()
         return
-    kind = "stonith" if found.get("class") == "stonith" else "resource"
-    check_changed(run, agent, given, found, kind)
+    kind = "stonith" if primitive.get("class") == "stonith" else "resource"
+    check_changed(run, agent, given, primitive, kind)
     run.exit_if_failed()
 
 
@@ -124,13 +124,13 @@ def _update_clone(run: Invocation, clone: Element, words: list[str]) -> None:
 
 
 def _ensure_operations(cib: Cib, id: str) -> Cib:
-    """The CIB in which the primitive has an element `operations`."""
-    found = _require_primitive(cib, id)
-    return cib if found.first("operations") else cib.edit(found, found.with_child(Element("operations")))
+    """Return the CIB in which the primitive has an element `operations`."""
+    primitive = _require_primitive(cib, id)
+    return cib if primitive.first("operations") else cib.edit(primitive, primitive.with_child(Element("operations")))
 
 
 def _update_operation(run: Invocation, cib: Cib, id: str, words: list[str]) -> Cib:
-    """The CIB with an operation that replaces the present one of the same name and role."""
+    """Return the CIB with an operation that replaces the current one of the same name and role."""
     if not words:
         return cib
     name, given = words[0], parse_option_pairs(words[1:])
@@ -141,10 +141,10 @@ def _update_operation(run: Invocation, cib: Cib, id: str, words: list[str]) -> C
     role = next((modernize_role(value) for key, value in given if key == "role"), "")
     operations = _require_primitive(cib, id).first("operations")
     assert operations is not None
-    present = [each for each in operations.all("op") if _get_name_and_role(each) == (name, role)]
+    present = [existing for existing in operations.all("op") if _get_name_and_role(existing) == (name, role)]
     before: int | None = None
     if present:
-        at = next(index for index, each in enumerate(operations.children) if each is present[-1])
+        at = next(index for index, child in enumerate(operations.children) if child is present[-1])
         before = at if at < len(operations.children) - 1 else None
         cib = cib.edit(operations, replace_child(operations, present[-1], None))
     return add_operation(run, cib, id, name, given, strict=False, at=before)
@@ -157,12 +157,12 @@ def _get_name_and_role(operation: Element) -> tuple[str, str]:
 def add_operation(
     run: Invocation, cib: Cib, id: str, name: str, given: Pairs, *, strict: bool = True, at: int | None = None
 ) -> Cib:
-    """The CIB with a new operation, at position `at` among the present ones or at the end.
+    """Return the CIB with a new operation, at position `at` among the current ones or at the end.
 
-    Raises Failure if one has the same name and interval; with `strict`, unless forced, also if the interval differs.
+    Raises PcsError if one has the same name and interval; with `strict`, unless forced, also if the interval differs.
     """
-    found = find_resource(cib, id, "primitive")
-    if found is None:
+    primitive = find_resource(cib, id, "primitive")
+    if primitive is None:
         raise PcsError(f"Unable to find resource: {id}")
     if "=" in name:
         raise PcsError(f"{name} does not appear to be a valid operation action")
@@ -173,9 +173,9 @@ def add_operation(
     pairs = [("name", name), *sorted(pairs, key=lambda pair: pair[0])]
     used = collect_used_ids(cib)
     operation = _build_operation(run, id, name, interval, pairs, used)
-    holder = found.first("operations")
+    holder = primitive.first("operations")
     if holder is None:
-        return cib.edit(found, found.with_child(Element("operations", {}, (operation,))))
+        return cib.edit(primitive, primitive.with_child(Element("operations", {}, (operation,))))
     _check_not_duplicate(run, id, holder, operation, strict)
     children = list(holder.children)
     children.insert(len(children) if at is None else at, operation)
@@ -194,48 +194,54 @@ def _check_operation(run: Invocation, given: Pairs) -> None:
 
 def _build_operation(run: Invocation, id: str, name: str, interval: str, pairs: Pairs, used: set[str]) -> Element:
     given = dict(pairs)
-    own = given.get("id")
-    if own is None:
-        own = make_unique_id(f"{id}-{name}-interval-{interval}", used)
+    operation_id = given.get("id")
+    if operation_id is None:
+        operation_id = make_unique_id(f"{id}-{name}-interval-{interval}", used)
     else:
-        problem = find_id_error(own, "operation id")
+        problem = find_id_error(operation_id, "operation id")
         if problem:
             raise PcsError(problem)
-        if own in used:
-            raise PcsError(f"id '{own}' is already in use, please specify another one")
+        if operation_id in used:
+            raise PcsError(f"id '{operation_id}' is already in use, please specify another one")
     plain = {key: value for key, value in given.items() if key not in ("id", CHECK_LEVEL)}
     if "role" in plain and not run.force:
         plain["role"] = get_schema_role(run.cib, plain["role"])
-    element = Element("op", {"id": own, **plain})
+    element = Element("op", {"id": operation_id, **plain})
     if CHECK_LEVEL not in given:
         return element
     level = given[CHECK_LEVEL]
-    pair = {"name": CHECK_LEVEL, "value": level, "id": make_unique_id(f"{own}-{CHECK_LEVEL}-{level}", used)}
-    holder = Element("instance_attributes", {"id": make_unique_id(f"params-{own}", used)}, (Element("nvpair", pair),))
+    pair = {"name": CHECK_LEVEL, "value": level, "id": make_unique_id(f"{operation_id}-{CHECK_LEVEL}-{level}", used)}
+    holder = Element(
+        "instance_attributes", {"id": make_unique_id(f"params-{operation_id}", used)}, (Element("nvpair", pair),)
+    )
     return element.with_child(holder)
 
 
 def _check_not_duplicate(run: Invocation, id: str, holder: Element, operation: Element, strict: bool) -> None:
     name = operation.get("name")
     seconds = _parse_seconds(operation)
-    same = [each for each in holder.all("op") if each.get("name") == name and _parse_seconds(each) == seconds]
+    same = [
+        existing
+        for existing in holder.all("op")
+        if existing.get("name") == name and _parse_seconds(existing) == seconds
+    ]
     if same:
         lines = "\n".join(map(format_operation, same))
         raise PcsError(f"operation {name} with interval {seconds}s already specified for {id}:\n{lines}")
     if not strict or run.force:
         return
-    near = [each for each in holder.all("op") if _get_operation_key(each) == _get_operation_key(operation)]
+    near = [existing for existing in holder.all("op") if _get_operation_key(existing) == _get_operation_key(operation)]
     if near:
         lines = "\n".join(map(format_operation, near))
         raise PcsError(f"operation {name} already specified for {id}, use --force to override:\n{lines}")
 
 
 def _get_operation_key(operation: Element) -> tuple[str | None, ...]:
-    """What must differ between two operations: the name; for monitors the name, the role and the check level."""
+    """Return what must differ between two operations: the name; for monitors the name, the role and the check level."""
     name = operation.get("name")
     if name != "monitor":
         return (name,)
-    pairs = (pair for each in operation.all("instance_attributes") for pair in each.all("nvpair"))
+    pairs = (pair for nvset in operation.all("instance_attributes") for pair in nvset.all("nvpair"))
     level = next((pair.get("value") for pair in pairs if pair.get("name") == CHECK_LEVEL), None)
     return name, modernize_role(operation.get("role") or "Started"), level
 
@@ -245,11 +251,11 @@ def _parse_seconds(operation: Element) -> int:
 
 
 def format_operation(operation: Element) -> str:
-    """An operation on one line."""
+    """Return an operation on one line."""
     parts = [operation.get("name") or ""]
     shown = {name: value for name, value in operation.attributes.items() if name not in ("id", "name")}
     parts += [f"{name}={value}" for name, value in sorted(shown.items())]
-    levels = (pair for each in operation.all("instance_attributes") for pair in each.all("nvpair"))
+    levels = (pair for nvset in operation.all("instance_attributes") for pair in nvset.all("nvpair"))
     parts += [f"{pair.get('name')}={pair.get('value')}" for pair in levels]
     return " ".join([*parts, f"({operation.id})"])
 
@@ -283,21 +289,23 @@ def delete_op(run: Invocation, words: list[str]) -> None:
     """Delete an operation of a resource or fence device."""
     cib = run.cib
     if len(words) == 1:
-        found = [each for each in cib.configuration.walk() if each.tag == "op" and each.id == words[0]][:1]
-        if not found:
+        matches = [element for element in cib.configuration.walk() if element.tag == "op" and element.id == words[0]][
+            :1
+        ]
+        if not matches:
             raise PcsError(f"unable to find operation id: {words[0]}")
     else:
         holder = find_resource(cib, words[0], "primitive")
         if holder is None:
             raise PcsError(f"Unable to find resource: {words[0]}")
-        named = [each for each in holder.walk() if each.tag == "op" and each.get("name") == words[1]]
+        named = [element for element in holder.walk() if element.tag == "op" and element.get("name") == words[1]]
         wanted = {**dict(parse_option_pairs(words[2:])), "name": words[1]}
-        exact = [each for each in named if {k: v for k, v in each.attributes.items() if k != "id"} == wanted]
-        found = named if len(words) == 2 else exact[:1]
-        if not found:
+        exact = [element for element in named if {k: v for k, v in element.attributes.items() if k != "id"} == wanted]
+        matches = named if len(words) == 2 else exact[:1]
+        if not matches:
             raise PcsError(f"Unable to find operation matching: {' '.join(words[1:])}")
-    for each in found:
-        cib = cib.edit(each, None)
+    for element in matches:
+        cib = cib.edit(element, None)
     run.store(cib)
 
 
@@ -315,14 +323,14 @@ def set_meta(run: Invocation, words: list[str]) -> None:
     if len(words) < 2:
         raise PcsUsageError
     parse_assignments(words[1:])
-    found = find_any_resource(run.cib, words[0])
-    if found is None or found.tag == "bundle":
+    resource = find_any_resource(run.cib, words[0])
+    if resource is None or resource.tag == "bundle":
         raise PcsError(f"unable to find a resource/clone/group: {words[0]}")
     pairs = parse_option_pairs(words[1:])
-    if found.tag == "clone" and list_members(found):
-        check_promotable(run, list_members(found)[0], dict(pairs))
+    if resource.tag == "clone" and list_members(resource):
+        check_promotable(run, list_members(resource)[0], dict(pairs))
         run.exit_if_failed()
-    run.store(set_values(run.cib, found, "meta_attributes", pairs))
+    run.store(set_values(run.cib, resource, "meta_attributes", pairs))
     wait_for(run, words[0])
 
 
@@ -332,34 +340,34 @@ def manage_utilization(run: Invocation, words: list[str]) -> None:
     warn_about_stonith(run, words[:1])
     if len(words) < 2:
         return _show_utilization(run, words)
-    found = find_resource(run.cib, words[0], "primitive")
-    if found is None:
+    primitive = find_resource(run.cib, words[0], "primitive")
+    if primitive is None:
         raise PcsError(f"Unable to find a resource: {words[0]}")
     pairs = sorted(parse_assignments(words[1:]).items())
     for name, value in pairs:
         if value and not value.lstrip("+-").isdigit():
             raise PcsError(f"Value of utilization attribute must be integer: '{name}={value}'")
-    run.store(set_values(run.cib, found, "utilization", pairs))
+    run.store(set_values(run.cib, primitive, "utilization", pairs))
     return None
 
 
 def _show_utilization(run: Invocation, words: list[str]) -> None:
-    chosen = [each for each in run.cib.resources.walk() if each.tag == "primitive"]
+    chosen = [element for element in run.cib.resources.walk() if element.tag == "primitive"]
     if words:
-        chosen = [each for each in chosen if each.id == words[0]]
+        chosen = [element for element in chosen if element.id == words[0]]
         if not chosen:
             raise PcsError(f"Unable to find a resource: {words[0]}")
     lines = ["Resource Utilization:"]
-    for each in sorted(chosen, key=lambda each: each.id):
-        pairs = format_utilization(each)
+    for element in sorted(chosen, key=lambda element: element.id):
+        pairs = format_utilization(element)
         if pairs or words:
-            lines.append(f" {each.id}: {pairs}")
+            lines.append(f" {element.id}: {pairs}")
     run.out("\n".join(lines))
 
 
 def format_utilization(element: Element) -> str:
-    """The utilization attributes of a resource or node on one line."""
-    pairs = [pair for each in element.all("utilization")[:1] for pair in each.all("nvpair")]
+    """Return the utilization attributes of a resource or node on one line."""
+    pairs = [pair for nvset in element.all("utilization")[:1] for pair in nvset.all("nvpair")]
     return " ".join(
         f"{pair.get('name')}={pair.get('value')}" for pair in sorted(pairs, key=lambda p: p.get("name") or "")
     )

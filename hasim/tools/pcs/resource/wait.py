@@ -9,7 +9,7 @@ __all__ = ["wait_for", "wait_until_idle"]
 
 
 def wait_until_idle(run: Invocation) -> None:
-    """With `--wait`, wait until the cluster has nothing left to do; raises Failure after the given time."""
+    """With `--wait`, wait until the cluster has nothing left to do; raises PcsError after the given time."""
     if "--wait" not in run.options:
         return
     if run.on_file:
@@ -23,7 +23,7 @@ def wait_until_idle(run: Invocation) -> None:
 
 
 def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
-    """With `--wait`, wait and print where the resource runs; an error ends the run if that contradicts `running`."""
+    """With `--wait`, wait and print where the resource runs; abort if that contradicts `running`."""
     if "--wait" not in run.options:
         return
     wait_until_idle(run)
@@ -40,7 +40,7 @@ def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
 
 
 def find_running_nodes(run: Invocation, resource: str) -> list[str]:
-    """The names of the nodes where a resource runs, sorted."""
+    """Return the names of the nodes where a resource runs, sorted."""
     from hasim.tools.crm_resource.program import find_active_nodes
 
     return sorted(find_active_nodes(run.cib, resource, int(run.context.now), run.dialect))

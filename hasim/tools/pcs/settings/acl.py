@@ -1,4 +1,4 @@
-"""`pcs acl`: roles, users and groups with permissions for the CIB. They do not restrict root, who types here."""
+"""`pcs acl`: CIB permissions for roles, users and groups. They never restrict the learner, who is root."""
 
 from __future__ import annotations
 
@@ -31,23 +31,23 @@ def show_config(run: Invocation, words: list[str]) -> None:
     run.out("")
     acls = cib.section("acls")
     for tag, label in ((_USER, "User"), (_GROUP, "Group")):
-        for each in acls.all(tag):
-            roles = " ".join(["Roles:", *(role.id for role in each.all("role"))])
-            run.out(f"{label}: {each.id}\n  {roles}")
-    for each in acls.all(_ROLE):
-        run.out("\n".join([f"Role: {each.id}", *indent_lines(_format_role(each))]))
+        for element in acls.all(tag):
+            roles = " ".join(["Roles:", *(role.id for role in element.all("role"))])
+            run.out(f"{label}: {element.id}\n  {roles}")
+    for element in acls.all(_ROLE):
+        run.out("\n".join([f"Role: {element.id}", *indent_lines(_format_role(element))]))
 
 
 def _format_role(role: Element) -> list[str]:
     description = role.get("description")
     return [f"Description: {description}"] * bool(description) + [
-        _format_permission(each) for each in role.all(_PERMISSION)
+        _format_permission(permission) for permission in role.all(_PERMISSION)
     ]
 
 
 def _format_permission(permission: Element) -> str:
-    what = [(word, permission.get(name)) for word, name in _SCOPES.items()]
-    chosen = next(([word, value] for word, value in what if value is not None), [])
+    targets = [(word, permission.get(name)) for word, name in _SCOPES.items()]
+    chosen = next(([word, value] for word, value in targets if value is not None), [])
     return " ".join(["Permission:", permission.get("kind") or "", *chosen, f"({permission.id})"])
 
 
@@ -71,16 +71,18 @@ def disable(run: Invocation, words: list[str]) -> None:
 
 
 def _require_element(run: Invocation, tag: str, id: str) -> Element:
-    """The element with this tag and id; an error ends the run if there is none."""
-    found = next((each for each in run.cib.section("acls").walk() if each.tag == tag and each.id == id), None)
-    if found is None:
+    """Return the element with this tag and id; abort if there is none."""
+    match = next(
+        (element for element in run.cib.section("acls").walk() if element.tag == tag and element.id == id), None
+    )
+    if match is None:
         run.abort(format_not_found(run.cib, id, (tag,)))
-    return found
+    return match
 
 
 def _require_by_name(run: Invocation, id: str) -> Element:
-    """The user with this name; an error ends the run if there is none. Groups have to be named as such."""
-    users = [each for each in run.cib.section("acls").all(_USER) if each.id == id]
+    """Return the user with this name; abort if there is none. Groups have to be named as such."""
+    users = [user for user in run.cib.section("acls").all(_USER) if user.id == id]
     if not users:
         taken = has_other_type(run.cib, id, ())
         run.abort(format_not_found(run.cib, id, (_USER,) if taken else (_GROUP, _USER)))
@@ -111,27 +113,29 @@ def _parse_permissions(words: list[str]) -> Permissions:
     """Parse triples of kind, scope and object."""
     if len(words) % 3:
         raise PcsUsageError
-    found = [(kind.lower(), scope.lower(), what) for kind, scope, what in zip(*[iter(words)] * 3, strict=True)]
-    if any(kind not in _KINDS or scope not in _SCOPES for kind, scope, _ in found):
+    permissions = [
+        (kind.lower(), scope.lower(), target) for kind, scope, target in zip(*[iter(words)] * 3, strict=True)
+    ]
+    if any(kind not in _KINDS or scope not in _SCOPES for kind, scope, _ in permissions):
         raise PcsUsageError
-    return found
+    return permissions
 
 
 def _check_permissions(run: Invocation, given: Permissions) -> None:
-    """End the run with an error if a permission refers to an id that does not exist."""
+    """Abort if a permission refers to an id that does not exist."""
     used = collect_used_ids(run.cib)
-    for _, scope, what in given:
-        if scope == "id" and what not in used:
-            run.error(f"id '{what}' does not exist")
+    for _, scope, target in given:
+        if scope == "id" and target not in used:
+            run.error(f"id '{target}' does not exist")
     run.exit_if_failed()
 
 
 def _add_permissions(cib: Cib, role: Element, given: Permissions) -> Element:
     used = collect_used_ids(cib) | {role.id}
-    for kind, scope, what in given:
+    for kind, scope, target in given:
         id = make_unique_id(f"{role.id}-{kind}", used)
         used.add(id)
-        role = role.with_child(Element(_PERMISSION, {"id": id, "kind": kind, _SCOPES[scope]: what}))
+        role = role.with_child(Element(_PERMISSION, {"id": id, "kind": kind, _SCOPES[scope]: target}))
     return role
 
 
@@ -159,22 +163,22 @@ def delete_role(run: Invocation, words: list[str]) -> None:
     if len(words) != 1:
         raise PcsUsageError
     cib = run.cib.edit(_require_element(run, _ROLE, words[0]), None)
-    for each in cib.section("acls").all(_USER, _GROUP):
-        cib = cib.edit(each, _remove_role(each, words[0], "--autodelete" in run.options))
+    for subject in cib.section("acls").all(_USER, _GROUP):
+        cib = cib.edit(subject, _remove_role(subject, words[0], "--autodelete" in run.options))
     run.store(cib)
 
 
 def _remove_role(holder: Element, role: str, autodelete: bool) -> Element | None:
-    """The user or group without a role; None if it has no role left and `autodelete` is set."""
-    kept = [each for each in holder.children if each.tag != "role" or each.id != role]
-    gone = len(kept) < len(holder.children)
-    if autodelete and gone and not any(each.tag == "role" for each in kept):
+    """Return the user or group without a role; None if it has no role left and `autodelete` is set."""
+    kept = [child for child in holder.children if child.tag != "role" or child.id != role]
+    removed = len(kept) < len(holder.children)
+    if autodelete and removed and not any(child.tag == "role" for child in kept):
         return None
-    return holder.with_children(kept) if gone else holder
+    return holder.with_children(kept) if removed else holder
 
 
 def _parse_assignment(words: list[str], keyword: str) -> tuple[str, str, Callable[[Invocation, str], Element]]:
-    """The role, the name of the user or group, and the function that finds the latter."""
+    """Return the role, the name of the user or group, and the function that finds the latter."""
     finders = {"user": _require_user, "group": _require_group}
     if len(words) == 2 or (len(words) == 3 and words[1] == keyword):
         return words[0], words[-1], _require_by_name
@@ -193,9 +197,9 @@ def assign_role(run: Invocation, words: list[str]) -> None:
 
 def _add_roles(run: Invocation, holder: Element, roles: list[str]) -> Element:
     for role in roles:
-        if not any(each.id == role for each in run.cib.section("acls").all(_ROLE)):
+        if not any(candidate.id == role for candidate in run.cib.section("acls").all(_ROLE)):
             run.error(format_not_found(run.cib, role, (_ROLE,)))
-        elif any(each.id == role for each in holder.all("role")):
+        elif any(reference.id == role for reference in holder.all("role")):
             run.error(f"Role '{role}' is already assigned to '{holder.id}'")
         else:
             holder = holder.with_child(Element("role", {"id": role}))
@@ -208,7 +212,7 @@ def unassign_role(run: Invocation, words: list[str]) -> None:
     """Take a role from a user or a group; with --autodelete that goes when it has none left."""
     role, name, find = _parse_assignment(words, "from")
     holder = find(run, name)
-    if not any(each.id == role for each in holder.all("role")):
+    if not any(reference.id == role for reference in holder.all("role")):
         run.abort(f"Role '{role}' is not assigned to '{holder.id}'")
     run.store(run.cib.edit(holder, _remove_role(holder, role, "--autodelete" in run.options)))
 
@@ -218,7 +222,7 @@ def create_user(run: Invocation, words: list[str]) -> None:
     """Say which roles a user has."""
     if not words:
         raise PcsUsageError
-    if any(each.id == words[0] for each in run.cib.section("acls").all(_USER)):
+    if any(user.id == words[0] for user in run.cib.section("acls").all(_USER)):
         run.abort(f"'{words[0]}' already exists")
     _store_new(run, _add_roles(run, Element(_USER, {"id": words[0]}), words[1:]))
 
@@ -257,7 +261,7 @@ def add_permission(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     given, id = _parse_permissions(words[1:]), words[0]
     _check_permissions(run, given)
-    present = next((each for each in run.cib.section("acls").all(_ROLE) if each.id == id), None)
+    present = next((candidate for candidate in run.cib.section("acls").all(_ROLE) if candidate.id == id), None)
     if present is not None:
         run.store(run.cib.edit(present, _add_permissions(run.cib, present, given)))
         return
@@ -273,5 +277,5 @@ def delete_permission(run: Invocation, words: list[str]) -> None:
     if len(words) != 1:
         raise PcsUsageError
     permission = _require_element(run, _PERMISSION, words[0])
-    role = next(each for each in run.cib.section("acls").all(_ROLE) if permission in each.children)
+    role = next(candidate for candidate in run.cib.section("acls").all(_ROLE) if permission in candidate.children)
     run.store(run.cib.edit(role, replace_child(role, permission, None)))

@@ -31,9 +31,9 @@ register_deprecated("alert show", "alert config")
 
 
 def format_alerts(cib: Cib) -> list[str]:
-    """The lines for all alerts and their recipients."""
-    found = cib.section("alerts").all("alert")
-    lines = [line for each in found for line in indent_lines(_format_alert(each), 1)]
+    """Return the lines for all alerts and their recipients."""
+    alerts = cib.section("alerts").all("alert")
+    lines = [line for alert in alerts for line in indent_lines(_format_alert(alert), 1)]
     return ["Alerts:", *(lines or [" No alerts defined"])]
 
 
@@ -41,9 +41,13 @@ def _format_alert(alert: Element) -> list[str]:
     inside = _format_details(alert)
     recipients = alert.all("recipient")
     inside += ["Recipients:"] if recipients else []
-    for each in recipients:
+    for recipient in recipients:
         inside += indent_lines(
-            [f"Recipient: {each.id} (value={each.get('value')})", *indent_lines(_format_details(each), 1)], 1
+            [
+                f"Recipient: {recipient.id} (value={recipient.get('value')})",
+                *indent_lines(_format_details(recipient), 1),
+            ],
+            1,
         )
     return [f"Alert: {alert.id} (path={alert.get('path')})", *indent_lines(inside, 1)]
 
@@ -54,8 +58,8 @@ def _format_details(element: Element) -> list[str]:
     for tag, label in _SETS:
         pairs = {
             pair.get("name") or "": pair.get("value") or ""
-            for each in element.all(tag)[:1]
-            for pair in each.all("nvpair")
+            for nvset in element.all(tag)[:1]
+            for pair in nvset.all("nvpair")
         }
         texts = (f'{name}="{value}"' if " " in value else f"{name}={value}" for name, value in sorted(pairs.items()))
         lines += [" ".join([f"{label}:", *texts])] if pairs else []
@@ -63,9 +67,9 @@ def _format_details(element: Element) -> list[str]:
 
 
 def _parse_arguments(words: list[str], names: tuple[str, ...]) -> tuple[dict[str, str], list[dict[str, str]]]:
-    """The options before the first keyword, and those after `options` and after `meta`."""
-    found = group_by_keyword(words, ("options", "meta"))
-    flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
+    """Return the options before the first keyword, and those after `options` and after `meta`."""
+    groups = group_by_keyword(words, ("options", "meta"))
+    flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     main = parse_assignments(flat.get("", []))
     for name, value in main.items():
         if name not in names:
@@ -82,10 +86,10 @@ def _update_sets(cib: Cib, tag: str, id: str, sets: list[dict[str, str]]) -> Cib
 
 
 def _require_element(run: Invocation, tag: str, id: str) -> Element:
-    found = find_element(run.cib, tag, id)
-    if found is None:
+    element = find_element(run.cib, tag, id)
+    if element is None:
         run.abort(format_not_found(run.cib, id, (tag,)))
-    return found
+    return element
 
 
 @command(
@@ -136,11 +140,11 @@ def _remove(run: Invocation, words: list[str], tag: str) -> None:
         raise PcsUsageError
     cib = run.cib
     for id in words:
-        found = find_element(cib, tag, id)
-        if found is None:
+        element = find_element(cib, tag, id)
+        if element is None:
             run.error(format_not_found(cib, id, (tag,)))
         else:
-            cib = cib.edit(found, None)
+            cib = cib.edit(element, None)
     run.raise_if_failed()
     run.store(cib)
 
@@ -174,8 +178,8 @@ def add_recipient(run: Invocation, words: list[str]) -> None:
     run.store(_update_sets(cib.edit(alert, alert.with_child(new)), "recipient", new.id, sets))
 
 
-def _check_value(run: Invocation, alert: Element, value: str, own: str) -> None:
-    if any(each.get("value") == value and each.id != own for each in alert.all("recipient")):
+def _check_value(run: Invocation, alert: Element, value: str, recipient_id: str) -> None:
+    if any(recipient.get("value") == value and recipient.id != recipient_id for recipient in alert.all("recipient")):
         run.error_unless_forced(f"Recipient '{value}' in alert '{alert.id}' already exists")
         run.raise_if_failed()
 
@@ -195,7 +199,7 @@ def update_recipient(run: Invocation, words: list[str]) -> None:
     recipient = _require_element(run, "recipient", words[0])
     changed = recipient.with_attributes(_get_description(main, recipient.get("description")))
     if "value" in main:
-        alert = next(each for each in run.cib.section("alerts").all("alert") if recipient in each.children)
+        alert = next(alert for alert in run.cib.section("alerts").all("alert") if recipient in alert.children)
         _check_value(run, alert, main["value"], recipient.id)
         changed = changed.with_attributes({"value": main["value"]})
     run.store(_update_sets(run.cib.edit(recipient, changed), "recipient", recipient.id, sets))

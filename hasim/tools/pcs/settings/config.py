@@ -8,7 +8,7 @@ from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.constraint.config_text import format_locations
-from hasim.tools.pcs.constraint.every import format_colocations, format_orders, format_tickets
+from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders, format_tickets
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.resource.show import format_config

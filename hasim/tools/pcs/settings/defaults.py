@@ -24,7 +24,7 @@ _ALLOWED = {"rsc_defaults": ("resource",), "op_defaults": ("resource", "op", "at
 """Section -> the kinds of expression that its rules may contain, besides dates."""
 _EXPIRED = "expired"
 _STATES = {110: _EXPIRED, 111: "not yet in effect"}
-"""Exit status of crm_rule -> the remark on a rule."""
+"""Exit status of crm_rule -> the note on a rule."""
 _PATHS = (
     ("resource defaults", "rsc_defaults"),
     ("resource op defaults", "op_defaults"),
@@ -39,15 +39,15 @@ def _register_for_all_kinds(
 ) -> Callable[[Deed], Deed]:
     """Decorator: register a function as a command for each kind of defaults; its third argument is the section."""
 
-    def register(deed: Deed) -> Deed:
+    def register(handler: Deed) -> Deed:
         for path, section in _PATHS:
 
             def run_it(run: Invocation, words: list[str], section: str = section) -> None:
-                deed(run, words, section)
+                handler(run, words, section)
 
-            run_it.__doc__ = deed.__doc__
+            run_it.__doc__ = handler.__doc__
             command(f"{path} {name}", arguments, options=options, default_of=path if default else None)(run_it)
-        return deed
+        return handler
 
     return register
 
@@ -67,7 +67,7 @@ def show_config(run: Invocation, words: list[str], section: str) -> None:
 
 
 def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: bool, check: bool) -> list[str]:
-    """The sets of defaults in a section, as lines.
+    """Return the sets of defaults in a section, as lines.
 
     Sets whose rule has expired are included only if `expired`. Without `check`, it is not examined whether rules apply.
     """
@@ -75,13 +75,15 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
     def state(rule: Element) -> str:
         return _STATES.get(run.run_program("crm_rule", "--check", "--rule", rule.id)[0], "") if check else ""
 
-    found = _list_sets(run.cib, section)
-    if not found:
+    nvsets = _list_sets(run.cib, section)
+    if not nvsets:
         return ["No defaults set"]
-    rules = {each.id: each.first("rule") for each in found}
-    over = {id for id, rule in rules.items() if rule is not None and state(rule) == _EXPIRED} if not expired else set()
-    shown = [each for each in found if each.id not in over]
-    return [line for each in shown for line in format_nvset("Meta Attrs", each, with_ids=with_ids, state=state)]
+    rules = {nvset.id: nvset.first("rule") for nvset in nvsets}
+    expired_ids = (
+        {id for id, rule in rules.items() if rule is not None and state(rule) == _EXPIRED} if not expired else set()
+    )
+    shown = [nvset for nvset in nvsets if nvset.id not in expired_ids]
+    return [line for nvset in shown for line in format_nvset("Meta Attrs", nvset, with_ids=with_ids, state=state)]
 
 
 @_register_for_all_kinds("update", "<name>=<value>...", "-f")
@@ -131,7 +133,7 @@ def _add_set(
 
 
 def _has_legacy_schema(cib: Cib) -> bool:
-    """Whether the schema is older than 3.5, the first that allows everything in a rule of defaults."""
+    """Return whether the schema is older than 3.5, the first that allows everything in a rule of defaults."""
     return get_schema_version(cib) < (3, 5)
 
 
@@ -140,10 +142,10 @@ def _has_legacy_schema(cib: Cib) -> bool:
 )
 def create_set(run: Invocation, words: list[str], section: str) -> None:
     """Make another set of defaults, which counts where its rule holds."""
-    found = group_by_keyword(words, ("meta", "rule"), repeat=False)
-    pairs = parse_assignments(found.get("meta", [[]])[0])
-    options = parse_assignments(found.get("", [[]])[0])
-    rule, problem = _read(" ".join(found.get("rule", [[]])[0]))
+    groups = group_by_keyword(words, ("meta", "rule"), repeat=False)
+    pairs = parse_assignments(groups.get("meta", [[]])[0])
+    options = parse_assignments(groups.get("", [[]])[0])
+    rule, problem = _read(" ".join(groups.get("rule", [[]])[0]))
     unknown = [name for name in options if name not in _OPTIONS]
     if unknown:
         run.report_unknown(format_invalid_options(unknown, _OPTIONS))
@@ -153,8 +155,8 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
         run.error(f"invalid score '{options['score']}', use integer or INFINITY or -INFINITY")
     if problem:
         run.error(problem)
-    for each in iter_rule_errors(rule, _ALLOWED[section]) if rule is not None else ():
-        run.error(each)
+    for error in iter_rule_errors(rule, _ALLOWED[section]) if rule is not None else ():
+        run.error(error)
     run.raise_if_failed()
     run.warn(_OVERRIDDEN)
     run.store(_add_set(run.cib, section, pairs, options, rule))
@@ -183,11 +185,11 @@ def _remove(run: Invocation, words: list[str], section: str) -> None:
     if not words:
         return
     for id in words:
-        found = next((each for each in _list_sets(cib, section) if each.id == id), None)
-        if found is None:
+        match = next((nvset for nvset in _list_sets(cib, section) if nvset.id == id), None)
+        if match is None:
             _report_missing(run, cib, id, section)
         else:
-            cib = cib.edit(found, None)
+            cib = cib.edit(match, None)
     run.raise_if_failed()
     run.store(cib)
 
@@ -205,11 +207,11 @@ def update_set(run: Invocation, words: list[str], section: str) -> None:
     """Change a set of defaults."""
     if not words:
         raise PcsUsageError
-    found = group_by_keyword(words[1:], ("meta",), repeat=False)
-    if "" in found:
+    groups = group_by_keyword(words[1:], ("meta",), repeat=False)
+    if "" in groups:
         raise PcsUsageError
-    pairs = parse_assignments(found.get("meta", [[]])[0])
-    target = next((each for each in _list_sets(run.cib, section) if each.id == words[0]), None)
+    pairs = parse_assignments(groups.get("meta", [[]])[0])
+    target = next((nvset for nvset in _list_sets(run.cib, section) if nvset.id == words[0]), None)
     if target is None:
         _report_missing(run, run.cib, words[0], section)
         run.raise_if_failed()

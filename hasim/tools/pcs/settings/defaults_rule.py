@@ -55,7 +55,7 @@ def parse(text: str) -> tuple[RuleNode | None, str]:
 def iter_rule_errors(rule: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
     """Yield what is wrong with a rule; `allowed` names the kinds of expression that it may contain besides dates."""
     yield from _iter_errors(rule, allowed)
-    used = {each.kind for each in _walk(rule)}
+    used = {child.kind for child in _walk(rule)}
     for kind, words in _KEYWORDS.items():
         if kind in used and kind not in allowed:
             yield f"{words} cannot be used in a rule in this command"
@@ -64,13 +64,13 @@ def iter_rule_errors(rule: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
 def _walk(part: RuleNode) -> Iterator[RuleNode]:
     """Yield a part of a rule and all parts inside it."""
     yield part
-    for each in part.parts:
-        yield from _walk(each)
+    for child in part.parts:
+        yield from _walk(child)
 
 
 def _iter_errors(part: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
-    for each in part.parts:
-        yield from _iter_errors(each, allowed)
+    for child in part.parts:
+        yield from _iter_errors(child, allowed)
     if part.kind == "date":
         yield from _iter_date_errors(part.words[1])
     elif part.kind == "range":
@@ -91,9 +91,9 @@ def _iter_date_errors(*dates: str) -> Iterator[str]:
 
 def _iter_range_errors(part: RuleNode) -> Iterator[str]:
     start, end = part.words
-    found = list(_iter_date_errors(start, end))
-    yield from found
-    if start and end and not found and re.sub(r"\D", "", start) >= re.sub(r"\D", "", end):
+    errors = list(_iter_date_errors(start, end))
+    yield from errors
+    if start and end and not errors and re.sub(r"\D", "", start) >= re.sub(r"\D", "", end):
         yield f"Since '{start}' is not sooner than until '{end}'"
     if part.pairs:
         yield from _iter_pair_errors(part, "duration")
@@ -130,18 +130,18 @@ def _is_spec(value: str, limits: tuple[int, int] | None) -> bool:
     match = re.fullmatch(r"(\d+)(?:-(\d+))?", value)
     if match is None:
         return False
-    numbers = [int(each) for each in match.groups() if each is not None]
-    inside = limits is None or all(limits[0] <= each <= limits[1] for each in numbers)
+    numbers = [int(group) for group in match.groups() if group is not None]
+    inside = limits is None or all(limits[0] <= number <= limits[1] for number in numbers)
     return inside and (len(numbers) < 2 or numbers[0] < numbers[1])
 
 
 def build_rule_element(rule: RuleNode, holder: Element, used: set[str]) -> Element:
-    """The element of a rule for a set of values. Its ids are added to `used`."""
+    """Return the element of a rule for an attribute set. Its ids are added to `used`."""
     return _build_rule(rule, holder, used).with_attributes({"score": "INFINITY"})
 
 
 def _reserve_id(parent: Element, name: str, used: set[str]) -> str:
-    """A free id for a child of `parent`, which is added to `used`."""
+    """Return a free id for a child of `parent`, which is added to `used`."""
     id = make_child_id(parent, name, used)
     used.add(id)
     return id
@@ -149,9 +149,9 @@ def _reserve_id(parent: Element, name: str, used: set[str]) -> str:
 
 def _build_rule(part: RuleNode, parent: Element, used: set[str]) -> Element:
     rule = Element("rule", {"id": _reserve_id(parent, "rule", used), "boolean-op": part.kind, "score": "0"})
-    for each in part.parts:
-        make = _build_rule if each.kind in ("and", "or") else _build_expression
-        rule = rule.with_child(make(each, rule, used))
+    for child in part.parts:
+        make = _build_rule if child.kind in ("and", "or") else _build_expression
+        rule = rule.with_child(make(child, rule, used))
     return rule
 
 

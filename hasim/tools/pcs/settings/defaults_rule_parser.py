@@ -39,7 +39,7 @@ class RuleNode:
 
 
 def parse_defaults_rule(text: str) -> RuleNode:
-    """Parse a rule; the result has the kind `and` or `or`. Raises RuleError."""
+    """Parse a rule; the result has the kind `and` or `or`. Raises RuleSyntaxError."""
     reader = _RuleParser(text)
     part = reader.parse_boolean()
     if not reader.is_done():
@@ -48,7 +48,7 @@ def parse_defaults_rule(text: str) -> RuleNode:
 
 
 class _RuleParser:
-    """The position in the text, and methods that parse from there; they raise RuleError."""
+    """The position in the text, and methods that parse from there; they raise RuleSyntaxError."""
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -177,18 +177,18 @@ def _parse_date_spec(reader: _RuleParser) -> RuleNode:
 
 
 def _parse_pairs(reader: _RuleParser) -> tuple[tuple[str, str], ...]:
-    found: list[tuple[str, str]] = []
+    pairs: list[tuple[str, str]] = []
     while True:
         reader.skip()
         match = _PART.match(reader.text, reader.at)
         if match is None:
             break
         reader.at = match.end()
-        found.append((match[1], match[2]))
-    if not found:
+        pairs.append((match[1], match[2]))
+    if not pairs:
         reader.take(re.compile(r"[^=\s()]+"))
         raise RuleSyntaxError(reader.at)
-    return tuple(found)
+    return tuple(pairs)
 
 
 def _parse_defined(reader: _RuleParser) -> RuleNode:
@@ -206,7 +206,7 @@ def _parse_comparison(reader: _RuleParser) -> RuleNode:
 def _parse_resource(reader: _RuleParser) -> RuleNode:
     reader.take_keyword("resource")
     match = reader.take(_AGENT)
-    return RuleNode("resource", tuple(each or "" for each in match.groups()))
+    return RuleNode("resource", tuple(group or "" for group in match.groups()))
 
 
 def _parse_operation(reader: _RuleParser) -> RuleNode:

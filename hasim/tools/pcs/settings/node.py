@@ -44,19 +44,19 @@ def _switch(run: Invocation, words: list[str], name: str, value: str) -> None:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")
     cib = run.cib
     if everyone:
-        chosen = [each.get("uname") or "" for each in cib.nodes.all("node")]
+        chosen = [entry.get("uname") or "" for entry in cib.nodes.all("node")]
     elif words:
         chosen = list(dict.fromkeys(words))
     elif run.on_file:
         raise PcsError("Node(s) must be specified if -f is used")
     else:
         chosen = [run.context.node]
-    for each in chosen:
-        if find_node(cib, each) is None:
-            run.error(f"Node '{each}' does not appear to exist in configuration")
+    for node_name in chosen:
+        if find_node(cib, node_name) is None:
+            run.error(f"Node '{node_name}' does not appear to exist in configuration")
     run.exit_if_failed()
-    for each in chosen:
-        cib = _set_attribute(cib, each, name, value)
+    for node_name in chosen:
+        cib = _set_attribute(cib, node_name, name, value)
     run.store(cib)
     wait_until_idle(run)
 
@@ -86,11 +86,11 @@ def manage_attributes(run: Invocation, words: list[str]) -> None:
 
 def _show(run: Invocation, node: str, name: str) -> None:
     lines = ["Node Attributes:"]
-    for each in sorted(run.cib.nodes.all("node"), key=lambda each: each.get("uname") or ""):
-        pairs = [pair for part in each.all("instance_attributes")[:1] for pair in part.all("nvpair")]
+    for entry in sorted(run.cib.nodes.all("node"), key=lambda entry: entry.get("uname") or ""):
+        pairs = [pair for part in entry.all("instance_attributes")[:1] for pair in part.all("nvpair")]
         shown = {pair.get("name") or "": pair.get("value") or "" for pair in pairs if name in ("", pair.get("name"))}
-        if shown and node in ("", each.get("uname")):
-            lines.append(" ".join([f" {each.get('uname')}:", *(f"{key}={shown[key]}" for key in sorted(shown))]))
+        if shown and node in ("", entry.get("uname")):
+            lines.append(" ".join([f" {entry.get('uname')}:", *(f"{key}={shown[key]}" for key in sorted(shown))]))
     run.out("\n".join(lines))
 
 
@@ -131,18 +131,18 @@ def _show_utilization(run: Invocation, node: str, name: str) -> None:
     if node and find_node(run.cib, node) is None:
         raise PcsError(f"Unable to find a node: {node}")
     lines = ["Node Utilization:"]
-    for each in sorted(run.cib.nodes.all("node"), key=lambda each: each.get("uname") or ""):
-        text = format_utilization(_filter_utilization(each, name))
-        if text and node in ("", each.get("uname")):
-            lines.append(f" {each.get('uname')}: {text}")
+    for entry in sorted(run.cib.nodes.all("node"), key=lambda entry: entry.get("uname") or ""):
+        text = format_utilization(_filter_utilization(entry, name))
+        if text and node in ("", entry.get("uname")):
+            lines.append(f" {entry.get('uname')}: {text}")
     run.out("\n".join(lines))
 
 
 def _filter_utilization(element: Element, name: str) -> Element:
-    """The node with only the utilization attribute of this name; unchanged if `name` is empty."""
+    """Return the node with only the utilization attribute of this name; unchanged if `name` is empty."""
     if not name:
         return element
     return element.with_children(
-        each.with_children(pair for pair in each.children if pair.get("name") == name)
-        for each in element.all("utilization")
+        nvset.with_children(pair for pair in nvset.children if pair.get("name") == name)
+        for nvset in element.all("utilization")
     )

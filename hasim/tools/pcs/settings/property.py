@@ -34,12 +34,12 @@ _TIME = re.compile(r"\d+(s|sec|m|min|h|hr)?$")
 
 
 def list_known_properties() -> list[str]:
-    """The names of all properties that can be set, sorted."""
+    """Return the names of all properties that can be set, sorted."""
     return sorted(set(PROPERTIES) - set(READ_ONLY))
 
 
 def _find_value_error(name: str, value: str) -> str:
-    """A description of the values that a property accepts, if this is none of them; empty if it is valid.
+    """Return a description of the values that a property accepts, if this is none of them; empty if it is valid.
 
     Properties without a list of values are checked for the type of their default.
     """
@@ -129,12 +129,12 @@ def _check_names(run: Invocation, given: dict[str, str]) -> None:
 
 
 def get_configured_properties(cib: Cib) -> dict[str, str]:
-    """The properties that are set, sorted by name."""
-    found: dict[str, str] = {}
-    for each in cib.crm_config.all("cluster_property_set"):
-        for pair in each.all("nvpair"):
-            found[pair.get("name") or ""] = pair.get("value") or ""
-    return dict(sorted(found.items()))
+    """Return the properties that are set, sorted by name."""
+    properties: dict[str, str] = {}
+    for nvset in cib.crm_config.all("cluster_property_set"):
+        for pair in nvset.all("nvpair"):
+            properties[pair.get("name") or ""] = pair.get("value") or ""
+    return dict(sorted(properties.items()))
 
 
 @command("property config", "[<property> | --all | --defaults]", options="--defaults --all -f", default_of="property")

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.sbd.disk import MESSAGES
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, read_sysconfig
-from hasim.tools.live_access import require_node_context as live
+from hasim.tools.live_access import require_node_context
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.cluster.config import push
 from hasim.tools.pcs.cluster.corosync_conf import remove_empty_sections, set_section_options, update_two_node
 from hasim.tools.pcs.cluster.corosync_reader import list_corosync_nodes, load_corosync_conf
-from hasim.tools.pcs.cluster.state import require_node, run_on_node
+from hasim.tools.pcs.cluster.lifecycle import require_node, run_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -43,15 +43,15 @@ def _list_cluster_nodes(run: Invocation) -> list[str]:
 
 
 def _list_reachable(run: Invocation, nodes: Sequence[str]) -> list[str]:
-    """The nodes that answer; a warning names each of the others, which are left out."""
-    found = []
+    """Return the nodes that answer; a warning names each of the others, which are left out."""
+    reachable = []
     for node in nodes:
         code, text = run_on_node(run, node, "true")
         if code:
             run.warn(f"Unable to connect to {node} ({text.strip()})")
         else:
-            found.append(node)
-    return found
+            reachable.append(node)
+    return reachable
 
 
 def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, list[str]], dict[str, str]]:
@@ -72,14 +72,14 @@ def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, lis
 
 
 def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]]:
-    """The values for each node: those with ``@NODE``, else those without."""
+    """Return the values for each node: those with ``@NODE``, else those without."""
     common = [value for value in values if "@" not in value]
-    own: dict[str, list[str]] = {}
+    by_node: dict[str, list[str]] = {}
     for value in values:
         text, mark, node = value.rpartition("@")
         if mark:
-            own.setdefault(node, []).append(text)
-    return {node: own.get(node, common) for node in (*nodes, *(set(own) - set(nodes)))}
+            by_node.setdefault(node, []).append(text)
+    return {node: by_node.get(node, common) for node in (*nodes, *(set(by_node) - set(nodes)))}
 
 
 @command(
@@ -92,8 +92,8 @@ def enable(run: Invocation, words: list[str]) -> None:
     nodes = _list_cluster_nodes(run)
     several, options = _split(words, ("watchdog", "device"))
     options = {name.upper(): value for name, value in options.items()}
-    watchdogs = {node: own or [WATCHDOG] for node, own in _group_by_node(several["watchdog"], nodes).items()}
-    if any(len(own) > 1 for own in watchdogs.values()):
+    watchdogs = {node: paths or [WATCHDOG] for node, paths in _group_by_node(several["watchdog"], nodes).items()}
+    if any(len(paths) > 1 for paths in watchdogs.values()):
         raise PcsError("Multiple watchdog definitions.")
     devices = _group_by_node(several["device"], nodes) if several["device"] else {}
     for node in sorted(set(watchdogs) | set(devices)):
@@ -131,14 +131,14 @@ def _check_devices(run: Invocation, devices: Mapping[str, Sequence[str]]) -> Non
 
 
 def _check_options(run: Invocation, options: Mapping[str, str]) -> None:
-    strange = sorted(set(options) - set(OPTIONS))
-    banned = [name for name in strange if name in ("SBD_WATCHDOG_DEV", "SBD_OPTS", "SBD_PACEMAKER", "SBD_DEVICE")]
-    unknown = [name for name in strange if name not in banned]
+    invalid = sorted(set(options) - set(OPTIONS))
+    banned = [name for name in invalid if name in ("SBD_WATCHDOG_DEV", "SBD_OPTS", "SBD_PACEMAKER", "SBD_DEVICE")]
+    unknown = [name for name in invalid if name not in banned]
     allowed = f"allowed options are: {format_quoted_list(OPTIONS)}"
-    for names, tell in ((unknown, run.error_unless_forced), (banned, run.error)):
+    for names, report in ((unknown, run.error_unless_forced), (banned, run.error)):
         if names:
-            what = "options" if len(names) > 1 else "option"
-            tell(f"invalid {what} {format_quoted_list(names)}, {allowed}")
+            noun = "options" if len(names) > 1 else "option"
+            report(f"invalid {noun} {format_quoted_list(names)}, {allowed}")
     timeout = options.get("SBD_WATCHDOG_TIMEOUT", "0")
     if not timeout.isdecimal():
         run.error(format_invalid_value("SBD_WATCHDOG_TIMEOUT", timeout, "a non-negative integer"))
@@ -164,12 +164,12 @@ def _format_missing(run: Invocation, node: str, watchdog: str, devices: Sequence
 
 
 def _enable_auto_tie_breaker(run: Invocation) -> None:
-    """Set auto_tie_breaker for an even number of nodes without a quorum device, which one half of them must survive."""
+    """Set auto_tie_breaker for an even node count without a quorum device, so that one half survives a split."""
     tree = load_corosync_conf(run)
     if tree is None or len(list_corosync_nodes(run)) % 2:
         return
     quorum = tree.all("quorum")
-    if any(each.keys.get("auto_tie_breaker") == "1" or each.all("device") for each in quorum):
+    if any(section.keys.get("auto_tie_breaker") == "1" or section.all("device") for section in quorum):
         return
     run.warn(
         "auto_tie_breaker quorum option will be enabled to make SBD fencing effective. Cluster has to be offline to be "
@@ -187,12 +187,12 @@ def _write(run: Invocation, node: str, settings: Mapping[str, str], devices: Seq
     text = "".join(f"{name}={value}\n" for name, value in sorted(lines.items()))
     run.context.files.write("/tmp/pcs-sbd", "# This file has been generated by pcs.\n" + text)
     if node == run.context.node:
-        code, said = run.run_program("cp", "/tmp/pcs-sbd", PATH)
+        code, output = run.run_program("cp", "/tmp/pcs-sbd", PATH)
     else:
-        code, said = run.run_program("scp", "/tmp/pcs-sbd", f"{node}:{PATH}")
+        code, output = run.run_program("scp", "/tmp/pcs-sbd", f"{node}:{PATH}")
     run.context.files.remove("/tmp/pcs-sbd")
     if code:
-        raise PcsError(f"{node}: {said.strip()}")
+        raise PcsError(f"{node}: {output.strip()}")
     run.err(f"{node}: SBD config saved")
 
 
@@ -237,8 +237,8 @@ def show_status(run: Invocation, words: list[str]) -> None:
     for node in _list_cluster_nodes(run):
         reached = run_on_node(run, node, "true")[0] == 0
         tests = (("test", "-x", "/usr/sbin/sbd"), *(("systemctl", verb, "sbd") for verb in ("is-enabled", "is-active")))
-        found = ["N/A" if not reached else " NO" if run_on_node(run, node, *words)[0] else "YES" for words in tests]
-        lines.append(f"{node}: {' | '.join(found)}")
+        states = ["N/A" if not reached else " NO" if run_on_node(run, node, *words)[0] else "YES" for words in tests]
+        lines.append(f"{node}: {' | '.join(states)}")
     run.out("\n".join(lines))
     if run.run_program("systemctl", "is-enabled", "sbd")[0]:
         return
@@ -247,15 +247,15 @@ def show_status(run: Invocation, words: list[str]) -> None:
 
 
 def _show_device(run: Invocation, path: str) -> None:
-    asked = [("Messages list on device", "list")] + [("SBD header on device", "dump")] * ("--full" in run.options)
-    for title, verb in asked:
+    queries = [("Messages list on device", "list")] + [("SBD header on device", "dump")] * ("--full" in run.options)
+    for title, verb in queries:
         code, text = run.run_program("sbd", "-d", path, verb)
         run.out(f"\n{title} '{path}':\n{'<unknown>' if code else text}")
 
 
 def _read_settings(run: Invocation, node: str) -> dict[str, str]:
-    """The variables in /etc/sysconfig/sbd of a node."""
-    return read_sysconfig(live(run.context).stage.machines[node].files)
+    """Return the variables in /etc/sysconfig/sbd of a node."""
+    return read_sysconfig(require_node_context(run.context).stage.machines[node].files)
 
 
 @command("stonith sbd config", "", options="--request-timeout")
@@ -263,21 +263,25 @@ def show_config(run: Invocation, words: list[str]) -> None:
     """Show the settings of SBD."""
     if words:
         raise PcsUsageError
-    found = {
+    by_node = {
         node: _read_settings(run, node) for node in _list_cluster_nodes(run) if run_on_node(run, node, "true")[0] == 0
     }
-    if not found:
+    if not by_node:
         raise PcsError("No config obtained.")
     apart = ("SBD_WATCHDOG_DEV", "SBD_OPTS", "SBD_PACEMAKER", "SBD_DEVICE")
-    first = next(iter(found.values()))
+    first = next(iter(by_node.values()))
     lines = [f"{name}={value}" for name, value in first.items() if name not in apart]
     lines += [
         "",
         "Watchdogs:",
-        *(f"  {node}: {own.get('SBD_WATCHDOG_DEV', '<unknown>')}" for node, own in found.items()),
+        *(f"  {node}: {settings.get('SBD_WATCHDOG_DEV', '<unknown>')}" for node, settings in by_node.items()),
     ]
     if "SBD_DEVICE" in first:
-        lines += ["", "Devices:", *(f'  {node}: "{own.get("SBD_DEVICE", "")}"' for node, own in found.items())]
+        lines += [
+            "",
+            "Devices:",
+            *(f'  {node}: "{settings.get("SBD_DEVICE", "")}"' for node, settings in by_node.items()),
+        ]
     run.out("\n".join(lines))
 
 
@@ -296,10 +300,10 @@ def set_up_device(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError("No device defined")
     if not run.force:
         raise PcsError(f"All current content on device(s) {format_quoted_list(devices)} will be overwritten{FORCE}")
-    strange = sorted(set(options) - set(TIMES))
-    if strange:
-        what = "options" if len(strange) > 1 else "option"
-        run.error(f"invalid {what} {format_quoted_list(strange)}, allowed options are: {format_quoted_list(TIMES)}")
+    unknown = sorted(set(options) - set(TIMES))
+    if unknown:
+        noun = "options" if len(unknown) > 1 else "option"
+        run.error(f"invalid {noun} {format_quoted_list(unknown)}, allowed options are: {format_quoted_list(TIMES)}")
     for name in sorted(set(options) & set(TIMES)):
         if not options[name].isdecimal():
             run.error(format_invalid_value(name, options[name], "a non-negative integer"))
@@ -334,11 +338,11 @@ def list_watchdogs(run: Invocation, words: list[str]) -> None:
     require_node(run)
     if words:
         raise PcsUsageError
-    found = [
+    watchdogs = [
         line.split()[-1] for line in run.run_program("sbd", "query-watchdog")[1].splitlines() if line.startswith("[")
     ]
-    if found:
-        run.out("\n".join(["Available watchdog(s):", *(f"  {path}" for path in sorted(found))]))
+    if watchdogs:
+        run.out("\n".join(["Available watchdog(s):", *(f"  {path}" for path in sorted(watchdogs))]))
     else:
         run.err("No available watchdog")
 
@@ -358,7 +362,7 @@ def trigger_watchdog(run: Invocation, words: list[str]) -> None:
 
 
 def check_timeout(run: Invocation, value: str) -> None:
-    """Report an error if pcs does not set stonith-watchdog-timeout to this value, because sbd could not keep it."""
+    """Report an error if the stonith-watchdog-timeout is one that sbd cannot guarantee."""
     if run.is_tolerant:
         return
     seconds = parse_duration(value) // 1000
@@ -367,8 +371,8 @@ def check_timeout(run: Invocation, value: str) -> None:
             run.error(f"{PROPERTY} can only be unset or set to 0 while SBD is disabled")
         return
     settings = _read_settings(run, run.context.node)
-    own = settings.get("SBD_WATCHDOG_TIMEOUT", "")
-    least = int(own) if own.isdecimal() else DEFAULT_WATCHDOG
+    watchdog_timeout = settings.get("SBD_WATCHDOG_TIMEOUT", "")
+    least = int(watchdog_timeout) if watchdog_timeout.isdecimal() else DEFAULT_WATCHDOG
     if parse_devices(settings.get("SBD_DEVICE", "")):
         if seconds:
             run.error_unless_forced(f"{PROPERTY} can only be unset or set to 0 while SBD is enabled with devices")

@@ -59,39 +59,43 @@ def _indent(text: str) -> str:
 
 
 def _collect_warnings(run: Invocation) -> list[str]:
-    """The warnings about the configuration that `pcs status` prints."""
+    """Return the warnings about the configuration that `pcs status` prints."""
     cib = run.cib
-    devices = [each for each in cib.resources.walk() if each.get("class") == "stonith"]
+    devices = [element for element in cib.resources.walk() if element.get("class") == "stonith"]
     enabled = parse_boolean(get_value(cib.crm_config, "cluster_property_set", "stonith-enabled") or "true")
-    said: list[str] = []
+    warnings: list[str] = []
     protected = not run.on_file and run.run_program("systemctl", "is-active", "sbd")[0] == 0
     if enabled is not False and not devices and not protected:
-        said.append("No stonith devices and stonith-enabled is not false")
-    with_action = [each.id for each in devices if get_value(each, "instance_attributes", "action")]
+        warnings.append("No stonith devices and stonith-enabled is not false")
+    with_action = [device.id for device in devices if get_value(device, "instance_attributes", "action")]
     if with_action:
         instead = "'pcmk_off_action', 'pcmk_reboot_action'"
-        said.append(
+        warnings.append(
             f"Following stonith devices have the 'action' option set, it is recommended to set {instead} instead: "
             + format_quoted_list(with_action)
         )
-    cycling = [each.id for each in devices if get_value(each, "instance_attributes", "method") == "cycle"]
+    cycling = [device.id for device in devices if get_value(device, "instance_attributes", "method") == "cycle"]
     if cycling:
-        said.append(
+        warnings.append(
             "Following stonith devices have the 'method' option set to 'cycle' which is potentially dangerous, please "
             f"consider using 'onoff': {format_quoted_list(cycling)}"
         )
-    moved = {each.get("rsc") or "" for each in cib.constraints.all("rsc_location") if each.id.startswith("cli-")}
+    moved = {
+        constraint.get("rsc") or ""
+        for constraint in cib.constraints.all("rsc_location")
+        if constraint.id.startswith("cli-")
+    }
     if moved - {""}:
-        said += [
+        warnings += [
             "Following resources have been moved and their move constraints are still in place: "
             + format_quoted_list(moved - {""}),
             _LOOK_AT_MOVES,
         ]
-    return said
+    return warnings
 
 
 def _format_services(run: Invocation) -> list[str]:
-    """The state of this node's services; pcsd, which is not modelled, is shown as active and enabled."""
+    """Return the state of this node's services; pcsd, which is not modelled, is shown as active and enabled."""
     lines = []
     for name in _SERVICES:
         if name == "pcsd":
@@ -106,11 +110,11 @@ def _format_services(run: Invocation) -> list[str]:
 
 
 def check_pcsd(run: Invocation, nodes: Sequence[str]) -> list[str]:
-    """For each node, whether its pcsd answers: here, whether the node can be reached by ssh."""
+    """Check pcsd on each node, which is modelled as being reachable by ssh."""
     lines = []
     for name in sorted(nodes):
-        there = name == run.context.node or run.run_program("ssh", name, "true")[0] == 0
-        lines.append(f"  {name}: {'Online' if there else 'Offline'}")
+        reachable = name == run.context.node or run.run_program("ssh", name, "true")[0] == 0
+        lines.append(f"  {name}: {'Online' if reachable else 'Offline'}")
     return lines
 
 
@@ -206,21 +210,21 @@ def show_nodes(run: Invocation, words: list[str]) -> None:
 def show_configured_nodes(run: Invocation) -> None:
     """Print the nodes in Corosync's configuration file and in the CIB."""
     corosync = list_corosync_nodes(run)
-    names = sorted(each.get("uname") or "" for each in run.cib.nodes.all("node") if each.get("type") != "remote")
+    names = sorted(entry.get("uname") or "" for entry in run.cib.nodes.all("node") if entry.get("type") != "remote")
     lines = ["Corosync Nodes:", *([" " + " ".join(corosync)] if corosync else [])]
     run.out("\n".join([*lines, "Pacemaker Nodes:", *([" " + " ".join(names)] if names else [])]))
 
 
 def _list_members(run: Invocation) -> set[str]:
     try:
-        return {each.name for each in run.context.cluster.members() if each.state == "member"}
+        return {member.name for member in run.context.cluster.members() if member.state == "member"}
     except NotConnectedError:
         return set()
 
 
 def _show_pacemaker_nodes(run: Invocation) -> None:
     cluster = unpack_working_set(run.cib, int(run.context.now), run.dialect)
-    busy = {node.name for each in cluster.resources for leaf in each.leaves() for node in leaf.current_nodes}
+    busy = {node.name for resource in cluster.resources for leaf in resource.leaves() for node in leaf.current_nodes}
     lines: list[str] = []
     for title, remote in (("Pacemaker Nodes:", False), ("Pacemaker Remote Nodes:", True)):
         groups: dict[str, list[str]] = {name: [] for name in _GROUPS}
@@ -235,13 +239,13 @@ _GROUPS = ("Online", "Standby", "Standby with resource(s) running", "Maintenance
 
 
 def _list_node_headings(node: Node, busy: set[str]) -> list[str]:
-    """The headings under which `pcs status nodes` lists a node."""
+    """Return the headings under which `pcs status nodes` lists a node."""
     if not node.online:
         return ["Offline"]
-    found = []
+    headings = []
     if node.standby:
-        found.append("Standby with resource(s) running" if node.name in busy else "Standby")
-    return found + (["Maintenance"] if node.maintenance else []) or ["Online"]
+        headings.append("Standby with resource(s) running" if node.name in busy else "Standby")
+    return headings + (["Maintenance"] if node.maintenance else []) or ["Online"]
 
 
 @command("status wait", "[<seconds>]")

@@ -36,10 +36,10 @@ def create(run: Invocation, words: list[str]) -> None:
     if len(words) < 2:
         raise PcsUsageError
     id, type_ = words[:2]
-    found = group_by_keyword(words[2:], _KEYWORDS)
-    flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
+    groups = group_by_keyword(words[2:], _KEYWORDS)
+    flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     meta, parameters = parse_assignments(flat.get("meta", [])), parse_assignments(flat.get("", []))
-    described = parse_operations(found.get("op", []))
+    described = parse_operations(groups.get("op", []))
     if ":" in type_:
         run.error(
             f"Invalid stonith agent name '{type_}'. Agent name cannot contain the ':' character, do not use the "

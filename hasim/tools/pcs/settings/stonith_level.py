@@ -60,7 +60,7 @@ def _list_levels(cib: Cib) -> list[Element]:
 
 
 def _is_match(level: Element, index: str, target: FencingTarget | None, devices: list[str]) -> bool:
-    """Whether a level has this index, target and devices; empty ones match all."""
+    """Return whether a level has this index, target and devices; empty ones match all."""
     if index and level.get("index") != index:
         return False
     if target is not None and any(level.get(name) != value for name, value in target.attributes.items()):
@@ -82,9 +82,10 @@ def add_level(run: Invocation, words: list[str]) -> None:
     _check_devices(run, cib, devices)
     run.raise_if_failed()
     assert index is not None
-    if any(_is_match(each, index, target, devices) for each in _list_levels(cib)):
+    if any(_is_match(level, index, target, devices) for level in _list_levels(cib)):
         run.error(
-            f"Fencing level for '{target.text}' at level '{index}' with device(s) {format_quoted_list(devices)} already exists"
+            f"Fencing level for '{target.text}' at level '{index}' with "
+            f"device(s) {format_quoted_list(devices)} already exists"
         )
     run.raise_if_failed()
     part = target.value if target.kind != "attrib" else target.attribute
@@ -103,7 +104,7 @@ def _parse_devices(run: Invocation, words: list[str]) -> list[str]:
 
 
 def _parse_index(run: Invocation, text: str) -> str | None:
-    """The index of a level without leading zeros; an error is reported if it is not a positive integer."""
+    """Return the index of a level without leading zeros; an error is reported if it is not a positive integer."""
     if text.isdigit() and int(text) > 0:
         return str(int(text))
     run.error(format_invalid_value("level", text, "a positive integer"))
@@ -111,11 +112,11 @@ def _parse_index(run: Invocation, text: str) -> str | None:
 
 
 def _check_devices(run: Invocation, cib: Cib, devices: list[str]) -> None:
-    bad = [each for each in devices if find_id_error(each, "stonith id")]
-    for each in bad:
-        run.error(find_id_error(each, "stonith id"))
-    stonith = {each.id for each in cib.resources.walk() if each.get("class") == "stonith"}
-    missing = [each for each in devices if each not in stonith and each not in bad]
+    bad = [device for device in devices if find_id_error(device, "stonith id")]
+    for device in bad:
+        run.error(find_id_error(device, "stonith id"))
+    stonith = {element.id for element in cib.resources.walk() if element.get("class") == "stonith"}
+    missing = [device for device in devices if device not in stonith and device not in bad]
     if missing:
         run.error_unless_forced(f"Stonith resource(s) {format_quoted_list(missing)} do not exist")
 
@@ -131,7 +132,7 @@ def delete_level(run: Invocation, words: list[str]) -> None:
 
 
 def _parse_keywords(run: Invocation, words: list[str]) -> tuple[FencingTarget | None, list[str]]:
-    """The target and the devices that the words name."""
+    """Return the target and the devices that the words name."""
     if not words:
         return None, []
     if words[0] not in ("target", "stonith"):
@@ -141,12 +142,12 @@ def _parse_keywords(run: Invocation, words: list[str]) -> tuple[FencingTarget | 
             "[stonith <stonith id>...]'."
         )
         return _parse_target(words[0]), _parse_devices(run, words[1:]) if len(words) > 1 else []
-    found = group_by_keyword(words, ("target", "stonith"))
-    targets = [word for each in found.get("target", []) for word in each]
-    devices = [word for each in found.get("stonith", []) for word in each]
+    groups = group_by_keyword(words, ("target", "stonith"))
+    targets = [word for word_list in groups.get("target", []) for word in word_list]
+    devices = [word for word_list in groups.get("stonith", []) for word in word_list]
     if len(targets) > 1:
         raise PcsUsageError("At most one target can be specified")
-    lacking = [name for name, given in (("target", targets), ("stonith", devices)) if name in found and not given]
+    lacking = [name for name, given in (("target", targets), ("stonith", devices)) if name in groups and not given]
     if lacking:
         raise PcsUsageError("Missing value after " + " and ".join(f"'{name}'" for name in lacking))
     return (_parse_target(targets[0]) if targets else None), devices
@@ -155,7 +156,7 @@ def _parse_keywords(run: Invocation, words: list[str]) -> tuple[FencingTarget | 
 def _remove(
     run: Invocation, index: str, target: FencingTarget | None, devices: list[str], *, older: bool = False
 ) -> None:
-    """Delete the matching levels; an error ends the run if there are none.
+    """Delete the matching levels; abort if there are none.
 
     In the `older` syntax, a word that looks like a node may also be a device.
     """
@@ -163,15 +164,15 @@ def _remove(
     meant = [(target, devices)]
     if older and target is not None and target.kind == "node":
         meant.append((None, [target.value, *devices]))
-    for each in meant:
-        gone = [level for level in _list_levels(cib) if _is_match(level, index, *each)]
-        if gone:
+    for candidate in meant:
+        removed = [level for level in _list_levels(cib) if _is_match(level, index, *candidate)]
+        if removed:
             break
     else:
-        for each in meant:
-            run.error(_report_missing_level(index, *each))
+        for candidate in meant:
+            run.error(_report_missing_level(index, *candidate))
         run.raise_if_failed()
-    for level in gone:
+    for level in removed:
         cib = cib.edit(level, None)
     run.store(cib)
 
@@ -199,19 +200,21 @@ def clear_levels(run: Invocation, words: list[str]) -> None:
 
 
 def format_levels(cib: Cib) -> list[str]:
-    """All levels as lines, grouped by target."""
+    """Return all levels as lines, grouped by target."""
     lines: list[str] = []
     for title, key in (("Target", "target"), ("Target (regexp)", "target-pattern"), ("Target", "target-attribute")):
-        mine = [each for each in _list_levels(cib) if each.get(key) is not None]
+        target_levels = [level for level in _list_levels(cib) if level.get(key) is not None]
 
-        def shown(each: Element, key: str = key) -> str:
-            more = f"={each.get('target-value')}" if key == "target-attribute" else ""
-            return f"{each.get(key)}{more}"
+        def shown(level: Element, key: str = key) -> str:
+            more = f"={level.get('target-value')}" if key == "target-attribute" else ""
+            return f"{level.get(key)}{more}"
 
-        for target in sorted({shown(each) for each in mine}):
-            levels = sorted((each for each in mine if shown(each) == target), key=lambda each: each.get("index") or "")
+        for target in sorted({shown(level) for level in target_levels}):
+            levels = sorted(
+                (level for level in target_levels if shown(level) == target), key=lambda level: level.get("index") or ""
+            )
             lines.append(f"{title}: {target}")
-            lines += indent_lines(f"Level {each.get('index')} - {each.get('devices')}" for each in levels)
+            lines += indent_lines(f"Level {level.get('index')} - {level.get('devices')}" for level in levels)
     return lines
 
 
@@ -231,12 +234,12 @@ def verify_levels(run: Invocation, words: list[str]) -> None:
     if words:
         raise PcsUsageError
     cib = run.cib
-    stonith = {each.id for each in cib.resources.walk() if each.get("class") == "stonith"}
-    named = {device for each in _list_levels(cib) for device in (each.get("devices") or "").split(",")}
+    stonith = {element.id for element in cib.resources.walk() if element.get("class") == "stonith"}
+    named = {device for level in _list_levels(cib) for device in (level.get("devices") or "").split(",")}
     missing = sorted(named - stonith)
     if missing:
         run.error(f"Stonith resource(s) {format_quoted_list(missing)} do not exist")
-    for name in sorted({each.get("target") or "" for each in _list_levels(cib)} - {""}):
+    for name in sorted({level.get("target") or "" for level in _list_levels(cib)} - {""}):
         if find_node(cib, name) is None:
             run.error(f"Node '{name}' does not appear to exist in configuration")
     run.raise_if_failed()

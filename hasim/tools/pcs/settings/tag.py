@@ -20,8 +20,8 @@ def _list_tags(cib: Cib) -> list[Element]:
 
 
 def format_tags(tags: list[Element]) -> list[str]:
-    """The tags and the ids in them, as lines."""
-    return [line for tag in tags for line in [tag.id, *indent_lines(each.id for each in tag.children)]]
+    """Return the tags and the ids in them, as lines."""
+    return [line for tag in tags for line in [tag.id, *indent_lines(reference.id for reference in tag.children)]]
 
 
 @command("tag create", "<tag id> <resource id>...", options="-f")
@@ -40,18 +40,18 @@ def create(run: Invocation, words: list[str]) -> None:
     _check_members(run, cib, members)
     _check_duplicates(run, members, "add")
     run.raise_if_failed()
-    tag = Element("tag", {"id": id}, tuple(Element("obj_ref", {"id": each}) for each in members))
+    tag = Element("tag", {"id": id}, tuple(Element("obj_ref", {"id": member}) for member in members))
     run.store(cib.with_section(cib.section("tags").with_child(tag)))
 
 
 def _check_members(run: Invocation, cib: Cib, members: list[str]) -> None:
-    for each in members:
-        if find_any_resource(cib, each) is None:
-            run.error(format_not_found(cib, each, RESOURCE_TAGS))
+    for member in members:
+        if find_any_resource(cib, member) is None:
+            run.error(format_not_found(cib, member, RESOURCE_TAGS))
 
 
 def _check_duplicates(run: Invocation, members: list[str], verb: str) -> None:
-    doubled = {each for each in members if members.count(each) > 1}
+    doubled = {member for member in members if members.count(member) > 1}
     if doubled:
         run.error(f"Ids to {verb} must be unique, duplicate ids: {format_quoted_list(doubled)}")
 
@@ -61,9 +61,9 @@ def show_config(run: Invocation, words: list[str]) -> None:
     """Show tags."""
     tags = _list_tags(run.cib)
     if words:
-        for each in words:
-            if not any(tag.id == each for tag in tags):
-                run.error(format_not_found(run.cib, each, ("tag",)))
+        for word in words:
+            if not any(tag.id == word for tag in tags):
+                run.error(format_not_found(run.cib, word, ("tag",)))
         run.raise_if_failed()
         tags = [tag for word in dict.fromkeys(words) for tag in tags if tag.id == word]
     if not tags:
@@ -75,10 +75,12 @@ register_deprecated("tag list", "tag config")
 
 
 def _refers_to(constraint: Element, id: str) -> bool:
-    """Whether a constraint refers to this id."""
+    """Return whether a constraint refers to this id."""
     sets = constraint.all("resource_set")
     if sets:
-        return any(each.tag == "resource_ref" and each.id == id for part in sets for each in part.children)
+        return any(
+            reference.tag == "resource_ref" and reference.id == id for part in sets for reference in part.children
+        )
     return id in (constraint.get(name) for name in ("rsc", "with-rsc", "first", "then"))
 
 
@@ -89,17 +91,18 @@ def delete(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     cib = run.cib
     for id in words:
-        found = next((tag for tag in _list_tags(cib) if tag.id == id), None)
-        if found is None:
+        match = next((tag for tag in _list_tags(cib) if tag.id == id), None)
+        if match is None:
             run.error(format_not_found(cib, id, ("tag",)))
             continue
-        about = [each.id for each in cib.constraints.children if _refers_to(each, id)]
+        about = [constraint.id for constraint in cib.constraints.children if _refers_to(constraint, id)]
         if about:
             plural = "s" if len(about) > 1 else ""
             run.error(
-                f"Tag '{id}' cannot be removed because it is referenced in constraint{plural} {format_quoted_list(about)}"
+                f"Tag '{id}' cannot be removed because it is referenced in "
+                f"constraint{plural} {format_quoted_list(about)}"
             )
-        cib = cib.edit(found, None)
+        cib = cib.edit(match, None)
     run.raise_if_failed()
     run.store(cib)
 
@@ -109,45 +112,45 @@ def update(run: Invocation, words: list[str]) -> None:
     """Add resources to a tag, or remove them from it; --before and --after say where in the tag new ones go."""
     if not words:
         raise PcsUsageError
-    found = group_by_keyword(words[1:], ("add", "remove"), repeat=False)
-    if "" in found:
+    groups = group_by_keyword(words[1:], ("add", "remove"), repeat=False)
+    if "" in groups:
         raise PcsUsageError
-    if not found or not all(lists[0] for lists in found.values()):
+    if not groups or not all(lists[0] for lists in groups.values()):
         raise PcsUsageError(hint="Specify at least one id for 'add' or 'remove' arguments.")
     if "--after" in run.options and "--before" in run.options:
         raise PcsUsageError("Cannot specify both --before and --after")
-    new, gone = found.get("add", [[]])[0], found.get("remove", [[]])[0]
+    new, removed = groups.get("add", [[]])[0], groups.get("remove", [[]])[0]
     neighbour = run.options.get("--after", run.options.get("--before"))
     cib, id = run.cib, words[0]
-    tag = next((each for each in _list_tags(cib) if each.id == id), None)
+    tag = next((candidate for candidate in _list_tags(cib) if candidate.id == id), None)
     if tag is None:
         run.error(format_not_found(cib, id, ("tag",)))
     if neighbour is not None and not new:
         run.error(f"Cannot specify adjacent id '{neighbour}' without ids to add")
-    if set(new) & set(gone):
-        run.error(f"Ids cannot be added and removed at the same time: {format_quoted_list(set(new) & set(gone))}")
+    if set(new) & set(removed):
+        run.error(f"Ids cannot be added and removed at the same time: {format_quoted_list(set(new) & set(removed))}")
     _check_duplicates(run, new, "add")
     _check_members(run, cib, list(dict.fromkeys(new)))
     if tag is not None:
-        _check_change(run, tag, new, gone, neighbour)
+        _check_change(run, tag, new, removed, neighbour)
     run.raise_if_failed()
     assert tag is not None
-    children = _apply_change(tag, list(dict.fromkeys(new)), gone, neighbour, "--before" in run.options)
+    children = _apply_change(tag, list(dict.fromkeys(new)), removed, neighbour, "--before" in run.options)
     run.store(cib.edit(tag, tag.with_children(children) if children else None))
 
 
-def _check_change(run: Invocation, tag: Element, new: list[str], gone: list[str], neighbour: str | None) -> None:
-    now = {each.id for each in tag.children}
+def _check_change(run: Invocation, tag: Element, new: list[str], removed: list[str], neighbour: str | None) -> None:
+    now = {reference.id for reference in tag.children}
     again = set(new) & now
     if again and neighbour is None:
         plural = "s" if len(again) > 1 else ""
         run.error(f"Cannot add reference id{plural} already in the tag '{tag.id}': {format_quoted_list(again)}")
-    _check_duplicates(run, gone, "remove")
-    missing = set(gone) - now
+    _check_duplicates(run, removed, "remove")
+    missing = set(removed) - now
     if missing:
         plural = "s" if len(missing) > 1 else ""
         run.error(f"Tag '{tag.id}' does not contain id{plural}: {format_quoted_list(missing)}")
-    elif gone and not new and len(set(gone)) == len(gone) and set(gone) == now:
+    elif removed and not new and len(set(removed)) == len(removed) and set(removed) == now:
         run.error(
             f"There would be no references left in the tag '{tag.id}', please remove the whole tag using the 'pcs tag "
             f"remove {tag.id}' command"
@@ -162,14 +165,16 @@ def _check_change(run: Invocation, tag: Element, new: list[str], gone: list[str]
         return
     if neighbour in new:
         run.error(f"Cannot put id '{neighbour}' next to itself.")
-    if neighbour in gone:
+    if neighbour in removed:
         run.error(f"Cannot remove id '{neighbour}' next to which ids are being added")
 
 
-def _apply_change(tag: Element, new: list[str], gone: list[str], neighbour: str | None, before: bool) -> list[Element]:
-    kept = [each for each in tag.children if each.id not in new]
+def _apply_change(
+    tag: Element, new: list[str], removed: list[str], neighbour: str | None, before: bool
+) -> list[Element]:
+    kept = [reference for reference in tag.children if reference.id not in new]
     at = len(kept)
     if neighbour is not None:
-        at = next(index for index, each in enumerate(kept) if each.id == neighbour) + (0 if before else 1)
-    kept[at:at] = [Element("obj_ref", {"id": each}) for each in new]
-    return [each for each in kept if each.id not in gone]
+        at = next(index for index, reference in enumerate(kept) if reference.id == neighbour) + (0 if before else 1)
+    kept[at:at] = [Element("obj_ref", {"id": member}) for member in new]
+    return [reference for reference in kept if reference.id not in removed]

@@ -6,7 +6,7 @@ from hasim.cib import Cib, Element
 from hasim.tools.pcs.arguments import split_option
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.constraint.config_text import format_colocation, format_order
-from hasim.tools.pcs.constraint.every import format_colocations, format_orders
+from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders
 from hasim.tools.pcs.constraint.validation import (
     add_constraint,
     check_new_id,
@@ -48,7 +48,7 @@ def add_colocation(run: Invocation, words: list[str]) -> None:
         role = _parse_role(run, rest.pop(0))
     elif words[1] != "with":
         raise PcsUsageError
-    one = rest.pop(0)
+    resource_id = rest.pop(0)
     rest.pop(0)
     if "with" in rest:
         raise PcsUsageError(
@@ -64,34 +64,36 @@ def add_colocation(run: Invocation, words: list[str]) -> None:
     other = rest.pop(0)
     score = rest.pop(0) if rest and "=" not in rest[0] else "INFINITY"
     options = parse_options(rest)
-    _add_colocation(run, (role, one), (other_role, other), score, options)
+    _add_colocation(run, (role, resource_id), (other_role, other), score, options)
 
 
 def _add_colocation(
     run: Invocation, first: tuple[str, str], second: tuple[str, str], score: str, options: list[tuple[str, str]]
 ) -> None:
-    cib, (role, one), (other_role, other) = run.cib, first, second
-    check_resource(run, cib, one)
+    cib, (role, resource_id), (other_role, other) = run.cib, first, second
+    check_resource(run, cib, resource_id)
     check_resource(run, cib, other)
     for name, value in options:
         if name == "id":
             check_new_id(cib, value)
     if role or other_role:
         role, other_role = role or "Started", other_role or "Started"
-    attributes = {"rsc": one, "with-rsc": other, "score": score}
+    attributes = {"rsc": resource_id, "with-rsc": other, "score": score}
     attributes |= {"rsc-role": role, "with-rsc-role": other_role} if role else {}
     attributes |= dict(options)
     if "id" not in attributes:
-        attributes["id"] = make_unique_id(f"colocation-{one}-{other}-{score}", collect_used_ids(cib))
+        attributes["id"] = make_unique_id(f"colocation-{resource_id}-{other}-{score}", collect_used_ids(cib))
     element = Element("rsc_colocation", attributes)
-    others = [each for each in cib.constraints.all("rsc_colocation") if each.first("resource_set") is None]
-    same = [each for each in others if _get_colocation_key(each) == _get_colocation_key(element)]
-    reject_duplicates(run, {each.id: format_colocation(each, with_ids=True) for each in same})
+    others = [
+        constraint for constraint in cib.constraints.all("rsc_colocation") if constraint.first("resource_set") is None
+    ]
+    same = [constraint for constraint in others if _get_colocation_key(constraint) == _get_colocation_key(element)]
+    reject_duplicates(run, {constraint.id: format_colocation(constraint, with_ids=True) for constraint in same})
     run.store(add_constraint(cib, element))
 
 
 def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
-    """The resources and roles of a colocation; equal for duplicates."""
+    """Return the resources and roles of a colocation; equal for duplicates."""
     roles = (modernize_role((element.get(name) or "Started").capitalize()) for name in ("rsc-role", "with-rsc-role"))
     return element.get("rsc"), element.get("with-rsc"), *roles
 
@@ -102,15 +104,15 @@ def delete_colocation(run: Invocation, words: list[str]) -> None:
     if len(words) < 2:
         raise PcsUsageError
     cib = run.cib
-    found = [
-        each
-        for each in cib.constraints.all("rsc_colocation")
-        if (each.get("rsc"), each.get("with-rsc")) in ((words[0], words[1]), (words[1], words[0]))
+    matches = [
+        constraint
+        for constraint in cib.constraints.all("rsc_colocation")
+        if (constraint.get("rsc"), constraint.get("with-rsc")) in ((words[0], words[1]), (words[1], words[0]))
     ]
-    if not found:
+    if not matches:
         raise PcsError("No matching resources found in ordering list")
-    for each in found:
-        cib = cib.edit(each, None)
+    for constraint in matches:
+        cib = cib.edit(constraint, None)
     run.store(cib)
 
 
@@ -137,7 +139,7 @@ def add_order(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     rest = list(words)
     first = rest.pop(0) if rest[0] in _ACTIONS else "start"
-    one = rest.pop(0)
+    resource_id = rest.pop(0)
     if not rest or rest.pop(0) != "then" or not rest:
         raise PcsUsageError
     then = rest.pop(0) if rest[0] in _ACTIONS else "start"
@@ -151,32 +153,32 @@ def add_order(run: Invocation, words: list[str]) -> None:
             "resources.",
             both=True,
         )
-    _add_order(run, one, other, [*rest, f"first-action={first}", f"then-action={then}"])
+    _add_order(run, resource_id, other, [*rest, f"first-action={first}", f"then-action={then}"])
 
 
-def _add_order(run: Invocation, one: str, other: str, words: list[str]) -> None:
+def _add_order(run: Invocation, resource_id: str, other: str, words: list[str]) -> None:
     cib = run.cib
-    check_resource(run, cib, one)
+    check_resource(run, cib, resource_id)
     check_resource(run, cib, other)
-    if _is_in_same_group(cib, one, other):
+    if _is_in_same_group(cib, resource_id, other):
         raise PcsError("Cannot create an order constraint for resources in the same group")
     options = _parse_order_options(cib, words)
     strength = next(((name, value) for name, value in options if name in ("score", "kind")), ("kind", ""))
     shown = " ".join(f"{name}={value}" for name, value in options if name not in ("kind", "score"))
     if not any(name == "id" for name, _ in options):
         suffix = strength[1] or "mandatory"
-        options.append(("id", make_unique_id(f"order-{one}-{other}-{suffix}", collect_used_ids(cib))))
-    element = Element("rsc_order", {"first": one, "then": other, **dict(options)})
-    others = [each for each in cib.constraints.all("rsc_order") if each.first("resource_set") is None]
-    same = [each for each in others if _get_order_key(each) == _get_order_key(element)]
-    reject_duplicates(run, {each.id: format_order(each, with_ids=True) for each in same})
-    run.err(f"Adding {one} {other} ({strength[0]}: {strength[1] or 'Mandatory'}) (Options: {shown})")
+        options.append(("id", make_unique_id(f"order-{resource_id}-{other}-{suffix}", collect_used_ids(cib))))
+    element = Element("rsc_order", {"first": resource_id, "then": other, **dict(options)})
+    others = [constraint for constraint in cib.constraints.all("rsc_order") if constraint.first("resource_set") is None]
+    same = [constraint for constraint in others if _get_order_key(constraint) == _get_order_key(element)]
+    reject_duplicates(run, {constraint.id: format_order(constraint, with_ids=True) for constraint in same})
+    run.err(f"Adding {resource_id} {other} ({strength[0]}: {strength[1] or 'Mandatory'}) (Options: {shown})")
     run.store(add_constraint(cib, element))
 
 
-def _is_in_same_group(cib: Cib, one: str, other: str) -> bool:
-    found = [find_resource(cib, each, "primitive") for each in (one, other)]
-    groups = [find_parent(cib, each) if each is not None else None for each in found]
+def _is_in_same_group(cib: Cib, resource_id: str, other: str) -> bool:
+    primitives = [find_resource(cib, name, "primitive") for name in (resource_id, other)]
+    groups = [find_parent(cib, primitive) if primitive is not None else None for primitive in primitives]
     return groups[0] is not None and groups[0] is groups[1] and groups[0].tag == "group"
 
 
@@ -200,7 +202,7 @@ def _parse_order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
 
 
 def _get_order_key(element: Element) -> tuple[str | None, ...]:
-    """The resources and actions of an order; equal for duplicates."""
+    """Return the resources and actions of an order; equal for duplicates."""
     actions = ((element.get(name) or "start").lower() for name in ("first-action", "then-action"))
     return element.get("first"), element.get("then"), *actions
 
@@ -210,30 +212,30 @@ def delete_order(run: Invocation, words: list[str]) -> None:
     """Remove resources from all orders."""
     if not words:
         raise PcsUsageError
-    cib, found = run.cib, False
+    cib, deleted = run.cib, False
     for id in words:
-        for each in cib.constraints.all("rsc_order"):
-            if id in (each.get("first"), each.get("then")):
-                cib, found = cib.edit(each, None), True
+        for constraint in cib.constraints.all("rsc_order"):
+            if id in (constraint.get("first"), constraint.get("then")):
+                cib, deleted = cib.edit(constraint, None), True
     for id in words:
-        for each in cib.constraints.children:
-            if any(ref.tag == "resource_ref" and ref.id == id for ref in each.walk()):
-                cib, found = cib.edit(each, _remove_member(each, id)), True
-    if not found:
+        for constraint in cib.constraints.children:
+            if any(ref.tag == "resource_ref" and ref.id == id for ref in constraint.walk()):
+                cib, deleted = cib.edit(constraint, _remove_member(constraint, id)), True
+    if not deleted:
         raise PcsError("No matching resources found in ordering list")
     run.store(cib)
 
 
 def _remove_member(constraint: Element, id: str) -> Element | None:
-    """The constraint without a resource in its sets; None if no set is left."""
+    """Return the constraint without a resource in its sets; None if no set is left."""
     children: list[Element] = []
     for child in constraint.children:
         if child.tag != "resource_set":
             children.append(child)
             continue
-        kept = [each for each in child.children if each.id != id]
+        kept = [reference for reference in child.children if reference.id != id]
         children += [child.with_children(kept)] if kept else []
-    return constraint.with_children(children) if any(each.tag == "resource_set" for each in children) else None
+    return constraint.with_children(children) if any(part.tag == "resource_set" for part in children) else None
 
 
 @command("constraint order config", "", options="-f --full", default_of="constraint order")

@@ -28,7 +28,7 @@ _STATE = (
 
 
 def require_node(run: Invocation) -> None:
-    """Raise Failure if `-f` was given, for commands that need a node."""
+    """Raise PcsError if `-f` was given, for commands that need a node."""
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
 
@@ -41,18 +41,18 @@ def run_on_node(run: Invocation, node: str, *words: str) -> tuple[int, str]:
 
 
 def _select_nodes(run: Invocation, words: list[str]) -> list[str]:
-    """The named nodes, or with `--all` all nodes of the cluster."""
+    """Return the named nodes, or with `--all` all nodes of the cluster."""
     if words and "--all" in run.options:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")
     if "--all" not in run.options:
         return list(dict.fromkeys(words))
-    found = list_corosync_nodes(run)
-    if not found:
+    nodes = list_corosync_nodes(run)
+    if not nodes:
         raise PcsError("No nodes found in corosync.conf")
-    return found
+    return nodes
 
 
-def require_stopped(run: Invocation, what: str, nodes: Sequence[str]) -> None:
+def require_stopped(run: Invocation, description: str, nodes: Sequence[str]) -> None:
     """Raise Unsupported if Corosync runs on one of these nodes.
 
     Here Corosync reads its configuration only when it starts, so changes that would apply at run time are refused.
@@ -61,7 +61,7 @@ def require_stopped(run: Invocation, what: str, nodes: Sequence[str]) -> None:
         return
     running = [name for name in nodes if run_on_node(run, name, "systemctl", "is-active", "corosync")[0] == 0]
     if running:
-        raise Unsupported(f"pcs {what} while Corosync runs (on {', '.join(running)}); stop the cluster first")
+        raise Unsupported(f"pcs {description} while Corosync runs (on {', '.join(running)}); stop the cluster first")
 
 
 @command("cluster start", "[--all | <node>...]", options="--wait --request-timeout --all")
@@ -85,7 +85,7 @@ def start(run: Invocation, words: list[str]) -> None:
 
 
 def start_nodes(run: Invocation, nodes: list[str]) -> None:
-    """Start the cluster on these nodes; raises Failure if one does not start."""
+    """Start the cluster on these nodes; raises PcsError if one does not start."""
     failed: list[str] = []
     for node in nodes:
         code, text = run_on_node(run, node, "systemctl", "start", "corosync", "pacemaker")
@@ -143,7 +143,7 @@ def _stop_nodes(run: Invocation, nodes: list[str]) -> None:
 
 
 def _check_quorum(run: Invocation, nodes: list[str], problem: str) -> None:
-    """Raise Failure if the remaining nodes would lose quorum, or if that cannot be determined."""
+    """Raise PcsError if the remaining nodes would lose quorum, or if that cannot be determined."""
     lost = would_lose_quorum(run, nodes)
     if lost is None:
         raise PcsError(f"Unable to determine whether stopping the node will cause a loss of the quorum{FORCE}")
@@ -152,7 +152,7 @@ def _check_quorum(run: Invocation, nodes: list[str], problem: str) -> None:
 
 
 def would_lose_quorum(run: Invocation, nodes: list[str]) -> bool | None:
-    """Whether stopping these nodes makes the others lose quorum; None if that cannot be determined."""
+    """Return whether stopping these nodes makes the others lose quorum; None if that cannot be determined."""
     _, text = run.run_program("corosync-quorumtool", "-p", "-s")
     if _OFF in text or re.search(r"^Quorate:\s+No", text, re.M):
         return False
@@ -164,7 +164,7 @@ def would_lose_quorum(run: Invocation, nodes: list[str]) -> bool | None:
 
 
 def _parse_votes(text: str, node: str, local: str) -> int:
-    """The votes of a node in corosync-quorumtool's list of members; 0 if it is not in it."""
+    """Return the votes of a node in corosync-quorumtool's list of members; 0 if it is not in it."""
     for line in text.split("\n"):
         fields = line.split()
         if len(fields) >= 3 and fields[0].isdigit() and fields[1].isdigit():
@@ -259,9 +259,9 @@ def auth(run: Invocation, words: list[str]) -> None:
     nodes = list_corosync_nodes(run)
     if not nodes:
         raise PcsError(f"Unable to read Corosync configuration '{PATH}': No such file or directory: '{PATH}'")
-    strange = [name for name in nodes if run_on_node(run, name, "true")[0]]
-    if strange:
-        raise PcsError(f"Unable to communicate with {', '.join(strange)}")
+    unreachable = [name for name in nodes if run_on_node(run, name, "true")[0]]
+    if unreachable:
+        raise PcsError(f"Unable to communicate with {', '.join(unreachable)}")
     run.err("Sending cluster config files to the nodes...")
 
 

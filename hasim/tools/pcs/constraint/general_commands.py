@@ -19,20 +19,20 @@ __all__ = ["format_colocations", "format_orders", "format_tickets"]
 
 
 def format_orders(cib: Cib, *, with_ids: bool) -> list[str]:
-    """The lines that list all order constraints."""
+    """Return the lines that list all order constraints."""
     return format_constraints(
         "Ordering Constraints:", cib.constraints.all("rsc_order"), format_order, with_ids=with_ids
     )
 
 
 def format_colocations(cib: Cib, *, with_ids: bool) -> list[str]:
-    """The lines that list all colocation constraints."""
-    found = cib.constraints.all("rsc_colocation")
-    return format_constraints("Colocation Constraints:", found, format_colocation, with_ids=with_ids)
+    """Return the lines that list all colocation constraints."""
+    colocations = cib.constraints.all("rsc_colocation")
+    return format_constraints("Colocation Constraints:", colocations, format_colocation, with_ids=with_ids)
 
 
 def format_tickets(cib: Cib, *, with_ids: bool) -> list[str]:
-    """The lines that list all ticket constraints."""
+    """Return the lines that list all ticket constraints."""
     return format_constraints(
         "Ticket Constraints:", cib.constraints.all("rsc_ticket"), format_ticket, with_ids=with_ids
     )
@@ -76,14 +76,17 @@ def delete(run: Invocation, words: list[str]) -> None:
 
 
 def _remove_by_id(cib: Cib, id: str) -> Cib | None:
-    """The CIB without the constraint or rule with this id; None if there is none."""
-    found = next((each for each in cib.constraints.children if each.id == id and each.tag != "#comment"), None)
-    if found is not None:
-        return cib.edit(found, None)
-    for each in cib.constraints.children:
-        for rule in each.all("rule"):
+    """Return the CIB without the constraint or rule with this id; None if there is none."""
+    match = next(
+        (constraint for constraint in cib.constraints.children if constraint.id == id and constraint.tag != "#comment"),
+        None,
+    )
+    if match is not None:
+        return cib.edit(match, None)
+    for constraint in cib.constraints.children:
+        for rule in constraint.all("rule"):
             if rule.id == id:
-                return cib.edit(each if len(each.all("rule")) == 1 else rule, None)
+                return cib.edit(constraint if len(constraint.all("rule")) == 1 else rule, None)
     return None
 
 
@@ -94,4 +97,4 @@ def show_references(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     for id in words:
         plain, sets = find_referring_constraints(run.cib, id)
-        run.out("\n".join([f"Resource: {id}", *(f"  {each}" for each in [*plain, *sorted(sets)] or ["No Matches."])]))
+        run.out("\n".join([f"Resource: {id}", *(f"  {line}" for line in [*plain, *sorted(sets)] or ["No Matches."])]))
