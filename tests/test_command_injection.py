@@ -42,7 +42,7 @@ def harmless(lines: Iterable[str]) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
-def test_the_verbs_of_the_board(text: str) -> None:
+def test_board_actions_are_safe(text: str) -> None:
     words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
     harmless(
         line for _, command in TABLES for old in ("1.1", "2.1") for line in command.format_all(words, old).values()
@@ -51,7 +51,7 @@ def test_the_verbs_of_the_board(text: str) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
-def test_the_remedies(text: str) -> None:
+def test_remedies_are_safe(text: str) -> None:
     constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
     changes = (
         change.remove_constraint(constraint),
@@ -77,7 +77,7 @@ def test_the_remedies(text: str) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
-def test_the_same_in_other_words(text: str) -> None:
+def test_equivalent_commands_are_safe(text: str) -> None:
     """Equivalent commands create and delete elements with malicious names safely."""
 
     def pair(tag: str) -> Element:
@@ -105,7 +105,7 @@ def test_the_same_in_other_words(text: str) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
-def test_what_is_said_of_ones_own_cluster(text: str) -> None:
+def test_import_notes_are_safe(text: str) -> None:
     rule = Element("expression", {"id": "e", "attribute": text, "operation": "defined"})
     cib = Cib.parse(document(primitive("a")))
     cib = cib.with_section(cib.constraints.with_child(Element("rsc_location", {"id": "l", "rsc": "a"}, (rule,))))
@@ -114,7 +114,7 @@ def test_what_is_said_of_ones_own_cluster(text: str) -> None:
         harmless(["crm_attribute" + found.describe_consequence(lang).partition("crm_attribute")[2]])
 
 
-def test_a_line_with_line_breaks_is_copied_as_one_that_does_the_same() -> None:
+def test_multiline_command_is_copied_as_equivalent_line() -> None:
     shown = CommandList("en")
     shown.show([("shell", "crm resource move web\nreboot\n"), ("crm", "crm node standby node1")])
     assert [each["text"] for each in shown.lines] == [

@@ -33,7 +33,7 @@ def decisions(package: Path) -> tuple[str, list[str]]:
 
 
 @pytest.mark.packaging
-def test_the_compiled_scheduler_decides_the_same(tmp_path: Path) -> None:
+def test_compiled_scheduler_matches_pure_python(tmp_path: Path) -> None:
     require_program("gcc")
     pytest.importorskip("build")
     pytest.importorskip("uv")

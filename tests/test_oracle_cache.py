@@ -27,7 +27,7 @@ def ask(folder: Path, given: str, script: str = "") -> tuple[int, str, dict[str,
 
 
 @pytest.mark.differential
-def test_the_same_question_is_asked_once_wherever_it_is_asked(tmp_path: Path) -> None:
+def test_same_request_is_cached_across_folders(tmp_path: Path) -> None:
     first, second = ask(tmp_path / "one", "x\n"), ask(tmp_path / "another", "x\n")
     assert first[0] == second[0] == 3
     assert first[1].replace("/one", "/another") == second[1]  # the nanoseconds too
@@ -37,13 +37,13 @@ def test_the_same_question_is_asked_once_wherever_it_is_asked(tmp_path: Path) ->
 
 
 @pytest.mark.differential
-def test_another_file_or_command_is_another_question(tmp_path: Path) -> None:
+def test_different_file_or_command_is_a_cache_miss(tmp_path: Path) -> None:
     said = [ask(tmp_path / "1", "x"), ask(tmp_path / "2", "y"), ask(tmp_path / "3", "x", "date +%N")]
     assert len({each[1].replace(str(tmp_path), "")[2:] for each in said}) == 3
 
 
 @pytest.mark.differential
-def test_what_is_forgotten_is_asked_anew(tmp_path: Path, memory: oracle_cache.OracleCache) -> None:
+def test_evicted_result_is_recomputed(tmp_path: Path, memory: oracle_cache.OracleCache) -> None:
     first = ask(tmp_path / "1", "x", "date +%N")
     memory.forget()
     assert ask(tmp_path / "2", "x", "date +%N")[1] != first[1]

@@ -26,7 +26,7 @@ def drawn() -> list[tuple[int, str]]:
     return found
 
 
-def test_what_else_is_loaded_does_not_matter(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_examples_do_not_depend_on_loaded_modules(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     before = drawn()
     path = tmp_path / "loaded_meanwhile.py"
     path.write_text(

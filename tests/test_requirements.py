@@ -69,10 +69,10 @@ def undeclared(folder: str, *extras: str) -> list[str]:
     ]
 
 
-def test_what_hasim_imports_is_declared() -> None:
+def test_package_imports_are_declared() -> None:
     assert [] == undeclared("hasim")
 
 
 @pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder", "scripts"])
-def test_what_is_imported_beside_hasim_is_declared(folder: str) -> None:
+def test_development_imports_are_declared(folder: str) -> None:
     assert [] == undeclared(folder, "docs", "hub", "test", "lint", "dev")

@@ -10,15 +10,15 @@ from tests.support import ROOT
 
 SAMPLE = """
 import pytest
-from tests.support import real_program
+from tests.support import require_program
 
 def test_plain(): pass
 
-def test_unmarked(): real_program("no-such-program")
+def test_unmarked(): require_program("no-such-program")
 
 @pytest.mark.differential
 @pytest.mark.slow
-def test_missing(): real_program("no-such-program")
+def test_missing(): require_program("no-such-program")
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", [])
@@ -38,7 +38,7 @@ def run_sample(folder: Path, *options: str) -> tuple[dict[str, str], str]:
     return dict(re.findall(r"(?m)^test_sample.py::test_(\w+)\S* ([A-Z]+)", output)), output
 
 
-def test_the_default_tier_may_not_use_real_programs(tmp_path: Path) -> None:
+def test_the_default_tier_may_not_use_require_programs(tmp_path: Path) -> None:
     assert run_sample(tmp_path)[0] == {"plain": "PASSED", "unmarked": "FAILED"}
 
 

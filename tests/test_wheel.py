@@ -77,7 +77,7 @@ def test_the_wheel_holds_the_package_and_nothing_else(wheel: Path) -> None:
     assert lectures == {Path(name).name for name in names if name.startswith("hasim/course/demos/")}
 
 
-def test_what_the_page_loads_is_in_the_wheel(wheel: Path) -> None:
+def test_frontend_assets_are_in_the_wheel(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     static = ROOT / "hasim" / "lab" / "static"
     assert [] == [each.name for each in static.iterdir() if f"hasim/lab/static/{each.name}" not in names]

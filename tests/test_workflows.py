@@ -73,7 +73,7 @@ def test_every_command_is_there(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.stem)
-def test_no_job_may_do_more_than_it_needs_or_run_for_ever(path: Path) -> None:
+def test_jobs_have_minimal_permissions_and_timeouts(path: Path) -> None:
     """Jobs declare their own write permissions and timeouts, and the repository name is not hard-coded."""
     text = path.read_text(encoding="utf-8")
     assert "permissions" in yaml.safe_load(text)
@@ -81,7 +81,7 @@ def test_no_job_may_do_more_than_it_needs_or_run_for_ever(path: Path) -> None:
     assert not set(publisher.publisher()) & set(re.findall(r"[\w-]+", text.replace("github.com/OWNER/NAME", "")))
 
 
-def test_a_release_says_what_the_changelog_says_of_it(tmp_path: Path) -> None:
+def test_release_notes_come_from_the_changelog(tmp_path: Path) -> None:
     (step,) = [
         step["run"] for step in jobs(GITHUB / "workflows" / "release.yml")["build"]["steps"] if "awk" in str(step)
     ]

@@ -137,9 +137,9 @@ def _listed(lines: Iterator[str]) -> Iterator[str]:
     yield from (f"* {line}\n" for line in sorted(set(lines)) if re.search(r"\w{3}", line))
 
 
-def _collect_unsupported(*rooms: str, elements: bool = False) -> Iterator[str]:
+def _collect_unsupported(*packages: str, elements: bool = False) -> Iterator[str]:
     """Collect the arguments of `Unsupported` in the given packages, with the element concerned if there is one."""
-    for path in (path for room in rooms for path in sorted((PACKAGE / room).rglob("*.py"))):
+    for path in (path for package in packages for path in sorted((PACKAGE / package).rglob("*.py"))):
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Unsupported":
                 yield _feature(node.args[0]) + "".join(map(_element, node.args[1:2] if elements else []))

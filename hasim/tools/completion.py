@@ -108,15 +108,15 @@ class CompletionSource:
         return sorted({ticket.get("ticket") or "" for ticket in named} - {""})
 
 
-def complete(line: str, cursor: int, scene: CompletionSource) -> tuple[int, list[Completion]]:
+def complete(line: str, cursor: int, source: CompletionSource) -> tuple[int, list[Completion]]:
     """Return the start of the word at the cursor and its completions, sorted and without duplicates.
 
     There are none on a node that is off.
     """
     words, word = _split_command(line, cursor)
     completions: dict[str, Completion] = {}
-    if scene.world.machines[scene.node].on:
-        for candidate in _find_completions(words, word, scene):
+    if source.world.machines[source.node].on:
+        for candidate in _find_completions(words, word, source):
             if candidate.text.startswith(word):
                 completions.setdefault(candidate.text, candidate)
     return cursor - len(word), sorted(completions.values(), key=lambda completion: completion.text)
@@ -130,22 +130,22 @@ def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
     return words, word
 
 
-def _find_completions(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
+def _find_completions(words: list[str], word: str, source: CompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
-        names = (name for name in scene.iter_programs() if name.startswith(word))  # a summary has its program loaded
+        names = (name for name in source.iter_programs() if name.startswith(word))  # a summary has its program loaded
         yield from (Completion(name, "command", _get_summary(name)) for name in names)
         return
     if words[:1] == ["crm"]:
-        yield from _complete_crm(words[1:], word, scene)
+        yield from _complete_crm(words[1:], word, source)
         return
     if words[:1] == ["pcs"]:
-        yield from _complete_pcs(words[1:], word, scene)
+        yield from _complete_pcs(words[1:], word, source)
         return
     known = get_tool(words[0]) if words else None
     if known is not None:
-        yield from _complete_tool(known, words, word, scene)
+        yield from _complete_tool(known, words, word, source)
     else:
-        yield from _complete_any(word, scene)
+        yield from _complete_any(word, source)
 
 
 def _get_summary(name: str) -> str:
@@ -153,50 +153,52 @@ def _get_summary(name: str) -> str:
     return known.summary if known is not None else ""
 
 
-def _complete_any(word: str, scene: CompletionSource) -> Iterator[Completion]:
-    yield from (Completion(path, "path") for path in scene.iter_paths(word))
+def _complete_any(word: str, source: CompletionSource) -> Iterator[Completion]:
+    yield from (Completion(path, "path") for path in source.iter_paths(word))
     if word:
-        yield from _complete_names(scene)
+        yield from _complete_names(source)
 
 
-def _complete_names(scene: CompletionSource) -> Iterator[Completion]:
-    yield from (Completion(name, "node") for name in scene.world.nodes)
-    yield from (Completion(name, "name") for name in (*scene.list_resources(), *scene.list_constraints()))
+def _complete_names(source: CompletionSource) -> Iterator[Completion]:
+    yield from (Completion(name, "node") for name in source.world.nodes)
+    yield from (Completion(name, "name") for name in (*source.list_resources(), *source.list_constraints()))
 
 
-def _complete_crm(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
+def _complete_crm(words: list[str], word: str, source: CompletionSource) -> Iterator[Completion]:
     """Complete a crm line: names of levels and commands, and after a command the arguments that its usage names."""
     level: CommandLevel = ROOT
     for place, name in enumerate(words):
         if name.startswith("-"):
             continue
-        entry = level.find(name, old=scene.world.dialect.has_crmsh_2)
+        entry = level.find(name, old=source.world.dialect.has_crmsh_2)
         if isinstance(entry, CommandLevel):
             level = entry
         elif entry is not None:
-            yield from _complete_crm_argument(entry, len(words) - place - 1, word, scene)
+            yield from _complete_crm_argument(entry, len(words) - place - 1, word, source)
             return
         else:
-            yield from _complete_any(word, scene)
+            yield from _complete_any(word, source)
             return
-    for name, item in level.get_entries(old=scene.world.dialect.has_crmsh_2).items():
+    for name, item in level.get_entries(old=source.world.dialect.has_crmsh_2).items():
         yield Completion(name, "command", item.help)
 
 
-def _complete_crm_argument(command: CrmCommand, place: int, word: str, scene: CompletionSource) -> Iterator[Completion]:
+def _complete_crm_argument(
+    command: CrmCommand, place: int, word: str, source: CompletionSource
+) -> Iterator[Completion]:
     """Complete the argument number `place` of a crm command: nodes or resources if its usage names them there."""
     usage = re.findall(r"\[[^]]*\]|\S+", command.usage)
     meant = usage[min(place, len(usage) - 1)] if usage else ""
     if "node" in meant:
-        yield from (Completion(name, "node") for name in scene.world.nodes)
+        yield from (Completion(name, "node") for name in source.world.nodes)
     elif "rsc" in meant or "resource" in meant:
-        yield from (Completion(name, "name") for name in scene.list_resources())
+        yield from (Completion(name, "name") for name in source.list_resources())
     else:
-        yield from _complete_names(scene)
-        yield from (Completion(path, "path") for path in scene.iter_paths(word) if word)
+        yield from _complete_names(source)
+        yield from (Completion(path, "path") for path in source.iter_paths(word) if word)
 
 
-def _complete_pcs(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
+def _complete_pcs(words: list[str], word: str, source: CompletionSource) -> Iterator[Completion]:
     """Complete a pcs line: the next words of commands; after a whole command its options, and names."""
     plain = _strip_options(words)
     for text, help in list_next_words(plain).items():
@@ -208,9 +210,9 @@ def _complete_pcs(words: list[str], word: str, scene: CompletionSource) -> Itera
         about = {option.name: option.help for option in PCS_OPTIONS}
         yield from (Completion(name, "option", about.get(name, "")) for name in command.options)
     elif words[-1:] == ["-f"]:
-        yield from (Completion(path, "path") for path in scene.iter_paths(word))
+        yield from (Completion(path, "path") for path in source.iter_paths(word))
     elif rest or not list_next_words(plain) or word:
-        yield from _complete_names(scene)
+        yield from _complete_names(source)
 
 
 def _strip_options(words: list[str]) -> list[str]:
@@ -227,20 +229,20 @@ def _strip_options(words: list[str]) -> list[str]:
     ]
 
 
-def _complete_tool(known: ToolSpec, words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
+def _complete_tool(known: ToolSpec, words: list[str], word: str, source: CompletionSource) -> Iterator[Completion]:
     """Complete a line of a low-level tool: its options, or the value of the option before the cursor."""
     option = _find_pending_option(known, words)
     if option is not None:
-        yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, scene))
+        yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, source))
     elif word.startswith("--") and "=" in word:
         spelling, _, begun = word.partition("=")
         given = next((option for option in known.options if spelling[2:] in option.spellings), None)
-        for text, kind in _iter_option_values(given, begun, scene) if given is not None else ():
+        for text, kind in _iter_option_values(given, begun, source) if given is not None else ():
             yield Completion(f"{spelling}={text}", kind)
     elif word.startswith("-"):
         yield from _complete_options(known)
     else:
-        yield from _complete_any(word, scene)
+        yield from _complete_any(word, source)
 
 
 def _complete_options(known: ToolSpec) -> Iterator[Completion]:
@@ -263,27 +265,27 @@ def _find_pending_option(known: ToolSpec, words: list[str]) -> Option | None:
     return match if match is not None and match.takes is OptionArity.VALUE else None
 
 
-def _iter_option_values(option: Option, word: str, scene: CompletionSource) -> Iterator[tuple[str, str]]:
+def _iter_option_values(option: Option, word: str, source: CompletionSource) -> Iterator[tuple[str, str]]:
     """Yield (text, kind) for the values that an option can take."""
     if option.name == "resource":
-        yield from ((name, "name") for name in scene.list_resources())
+        yield from ((name, "name") for name in source.list_resources())
     elif option.name in _NODE_OPTIONS:
-        yield from ((name, "node") for name in scene.world.nodes)
+        yield from ((name, "node") for name in source.world.nodes)
     elif option.name in _TICKET_OPTIONS:
-        yield from ((name, "name") for name in scene.list_tickets())
+        yield from ((name, "name") for name in source.list_tickets())
     elif option.name in _WORDS:
         yield from ((text, "value") for text in _WORDS[option.name])
     elif "file" in option.name or option.name.startswith("save") or option.name in ("original", "new", "patch"):
-        yield from ((path, "path") for path in scene.iter_paths(word))
+        yield from ((path, "path") for path in source.iter_paths(word))
 
 
-def get_help_at(line: str, cursor: int, scene: CompletionSource) -> str:
+def get_help_at(line: str, cursor: int, source: CompletionSource) -> str:
     """Return the help line of the option at the cursor, or else the usage of the command."""
     end = next((place for place in range(cursor, len(line)) if line[place].isspace()), len(line))
     words, word = _split_command(line, end)
     name = words[0] if words else word
     if name == "crm":
-        return _get_crm_help([*words[1:], *([word] if words and word else [])], scene)
+        return _get_crm_help([*words[1:], *([word] if words and word else [])], source)
     if name == "pcs":
         plain = _strip_options([*words[1:], *([word] if words and word else [])])
         return pcs_usage(plain).strip("\n") if plain[:1] and plain[0] in NOUNS else format_main_usage().strip("\n")
@@ -299,15 +301,15 @@ def get_help_at(line: str, cursor: int, scene: CompletionSource) -> str:
     return "\n".join(lines) if lines else known.usage
 
 
-def _get_crm_help(words: list[str], scene: CompletionSource) -> str:
+def _get_crm_help(words: list[str], source: CompletionSource) -> str:
     level: CommandLevel = ROOT
     for name in words:
-        entry = level.find(name, old=scene.world.dialect.has_crmsh_2)
+        entry = level.find(name, old=source.world.dialect.has_crmsh_2)
         if isinstance(entry, CrmCommand):
             return f"{entry.name} {entry.usage}\n{entry.help}"
         if entry is None:
             break
         level = entry
-    known = sorted(level.get_entries(old=scene.world.dialect.has_crmsh_2).items())
+    known = sorted(level.get_entries(old=source.world.dialect.has_crmsh_2).items())
     rows = (f"  {name:<20} {item.help}".rstrip() for name, item in known)
     return "\n".join((f"crm {level.name}".rstrip(), *rows))

@@ -161,7 +161,7 @@ def _dispatch(context: NodeContext, given: SbdArgs) -> int:
     return 0 if done else 1
 
 
-# -- the disks -----------------------------------------------------------------------------------------------------
+# -- disks ---------------------------------------------------------------------------------------------------------
 
 
 def _read(context: NodeContext, path: str) -> SbdDisk | None:
@@ -288,7 +288,7 @@ def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDi
     return (context.stage.disks[path] for path in disks if path is not None)
 
 
-# -- the watchdogs -------------------------------------------------------------------------------------------------
+# -- watchdogs -----------------------------------------------------------------------------------------------------
 
 
 def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:

@@ -165,7 +165,7 @@ def write_file(stage: MutableCluster, node: str, path: str, text: str) -> None:
         raise ValueError(f"{path}: {error.strerror}") from None
 
 
-# -- the login shell -----------------------------------------------------------------------------------------------
+# -- login shell ---------------------------------------------------------------------------------------------------
 
 
 def make_login_state(node: str) -> ShellState:
@@ -217,7 +217,7 @@ def _save_state(stage: MutableCluster, node: str, state: ShellState, status: int
     stage.machines[node] = replace(stage.machines[node], shell=kept)
 
 
-# -- the machine under the shell -----------------------------------------------------------------------------------
+# -- shell host ----------------------------------------------------------------------------------------------------
 
 
 @dataclass

@@ -17,7 +17,7 @@ from hasim.tools.status_format.labels import RECORDED_RC, RECORDED_TASK
 __all__ = ["add_constraints", "has_legacy_failures", "make_unpack_policy", "unpack_working_set"]
 
 _PENDING = "193"
-_TELL_NOTHING = ("notify", "meta-data")
+_STATELESS_TASKS = ("notify", "meta-data")
 _OPERATIONS_NAMED_SINCE = (3, 0, 13)
 
 
@@ -63,7 +63,7 @@ def _upgrade_legacy_histories(cib: Cib) -> Cib:
         if entry.get("op-status") == "-1" and entry.get("rc-code") == "-1":
             changes |= {"rc-code": _PENDING, RECORDED_RC: "-1"}
         task = entry.get("operation")
-        if task is not None and task not in RECORDED_TASKS and task not in _TELL_NOTHING:
+        if task is not None and task not in RECORDED_TASKS and task not in _STATELESS_TASKS:
             changes |= {"operation": "asyncmon", RECORDED_TASK: task}
         if changes:
             cib = cib.edit(entry, entry.with_attributes(changes))

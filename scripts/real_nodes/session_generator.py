@@ -146,22 +146,22 @@ BREAKING = (
 
 
 class SessionGenerator:
-    """Generates the inputs of one learner; `mends` holds the pending repairs."""
+    """Generates the inputs of one learner; `repairs` holds the pending repairs."""
 
     def __init__(self, seed: int, nodes: tuple[str, ...], larger: bool) -> None:
         self.larger = larger
         self.chance = random.Random(seed)
         self.nodes = nodes
         self.off: set[str] = set()
-        self.mends: list[list[Line]] = []
+        self.repairs: list[list[Line]] = []
         self.lines: list[Line] = []
         self.own = False
 
     def session(self) -> list[Line]:
         """Generate actions separated by pauses, ending in a settled state."""
         for _ in range(self.chance.randint(4, 7)):
-            mend = self.mends and self.chance.random() < 0.4
-            lines = self.mends.pop(self.chance.randrange(len(self.mends))) if mend else self._deed()
+            mend = self.repairs and self.chance.random() < 0.4
+            lines = self.repairs.pop(self.chance.randrange(len(self.repairs))) if mend else self._choose_action()
             self.off -= {line["node"] for line in lines if line.get("fault") == "power-on"}
             self.lines += lines
             self._pause()
@@ -177,9 +177,9 @@ class SessionGenerator:
         elif drawn < 0.85:
             self.lines.append({"wait": self.chance.choice((2, 15, 30))})
 
-    def _deed(self) -> list[Line]:
+    def _choose_action(self) -> list[Line]:
         drawn = self.chance.random()
-        node = self._somewhere()
+        node = self._choose_running_node()
         if drawn < 0.2:
             at = self.nodes[0] if self.chance.random() < 0.75 and self.nodes[0] not in self.off else node
             return [{"at": at, "run": self.chance.choice(KILLS)}]
@@ -187,8 +187,8 @@ class SessionGenerator:
             daemon = self.chance.choice([*(f"pacemaker-{daemon}" for daemon in DAEMONS), "pacemakerd", "corosync"])
             return [{"at": node, "run": f"kill -9 $(pidof {daemon})"}]
         if drawn < 0.33:
-            breaks, mends = self.chance.choice(BREAKING)
-            self.mends.append([{"at": node, "run": mends}])
+            breaks, repairs = self.chance.choice(BREAKING)
+            self.repairs.append([{"at": node, "run": repairs}])
             return [{"at": node, "run": breaks}]
         if drawn < 0.45:
             return self._fault(node)
@@ -200,12 +200,12 @@ class SessionGenerator:
         typed = line.get("run", "")
         return typed in KILLS or typed.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
 
-    def _somewhere(self) -> str:
+    def _choose_running_node(self) -> str:
         """Return a node that is on."""
         return self.chance.choice([candidate for candidate in self.nodes if candidate not in self.off])
 
     def _command(self, custom: bool) -> list[Line]:
-        at = self._somewhere()
+        at = self._choose_running_node()
         if custom and not self.own:
             self.own = True
             return [{"at": at, "run": self.chance.choice(MAKING)}]
@@ -221,7 +221,7 @@ class SessionGenerator:
         typed = self.chance.choice(listed.splitlines()).format(**words, node=self.chance.choice(self.nodes))
         line, _, undoing = typed.partition(" | ")
         if undoing:
-            self.mends.append([{"at": at, "run": undoing}])
+            self.repairs.append([{"at": at, "run": undoing}])
         return [{"at": at, "run": line}]
 
     def _fault(self, node: str) -> list[Line]:
@@ -233,10 +233,10 @@ class SessionGenerator:
         ]
         if not self.off:
             kinds += [("power-off", "power-on", [{"node": node}])] * 3
-        breaks, mends, places = self.chance.choice(kinds)
+        breaks, repairs, places = self.chance.choice(kinds)
         self.off |= {node} if breaks == "power-off" else set()
         if breaks != "host-down":  # when the gateway is back, it is chance which node notices first and gets the site
-            self.mends.append([{"fault": mends, **place} for place in places])
+            self.repairs.append([{"fault": repairs, **place} for place in places])
         return [{"fault": breaks, **place} for place in places]
 
 

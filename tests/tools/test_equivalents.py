@@ -101,11 +101,11 @@ def test_commands_make_the_change_in_the_real_tools(language: CommandLanguage, s
         ("crm_failcount -G -r x -N node1", CommandLanguage.PCS, ["pcs resource failcount show x node=node1"]),
     ],
 )
-def test_deeds_have_names_in_every_language(line: str, language: CommandLanguage, said: list[str]) -> None:
+def test_runtime_commands_exist_in_every_language(line: str, language: CommandLanguage, said: list[str]) -> None:
     assert [each.line for each in translate_runtime_command(line)[language]] == said
 
 
-def test_every_deed_is_found_by_what_it_is_told_as() -> None:
+def test_every_runtime_command_is_recognized_in_each_form() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
     for row in runtime_commands.ROWS:
         for language, spoken in zip(CommandLanguage, row, strict=True):
@@ -116,7 +116,7 @@ def test_every_deed_is_found_by_what_it_is_told_as() -> None:
 
 
 @pytest.mark.parametrize("program", ["crm", "pcs"])
-def test_every_deed_is_a_command_that_there_is(program: str) -> None:
+def test_every_runtime_command_exists(program: str) -> None:
     """Every entry of the table resolves to a command of hasim's crm or pcs."""
     from hasim.tools.crm.command_tree import CommandLevel
     from hasim.tools.crm.root_level import ROOT
@@ -152,5 +152,5 @@ def test_a_language_without_a_verb_says_so() -> None:
     assert [each.line for each in said[CommandLanguage.PCS]] == ["pcs property unset no-quorum-policy"]
 
 
-def test_nothing_changed_is_nothing_to_say() -> None:
+def test_no_change_gives_no_commands() -> None:
     assert translate_change(BASE, BASE) == {language: [] for language in CommandLanguage}

@@ -10,7 +10,7 @@ from pathlib import Path
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 ABOVE = {"host.py", "__main__.py", "grader.py", "submissions.py"}
 """The modules that may access the host, and the layers above the session."""
-ROOMS_ABOVE = {"cli", "lab", "plotting", "views"}
+UPPER_LAYERS = {"cli", "lab", "plotting", "views"}
 FORBIDDEN_MODULES = frozenset(
     {
         *("_posixsubprocess", "_socket", "_thread", "aiohttp", "asyncio", "concurrent", "ctypes", "fcntl", "ftplib"),
@@ -28,31 +28,31 @@ HARMLESS = (
 FORBIDDEN_CALLS = frozenset({"open", "exec", "eval", "compile", "__import__", "input", "breakpoint"})
 
 
-def below_the_session() -> list[Path]:
+def list_isolated_modules() -> list[Path]:
     """Return every module at or below the session."""
     modules = sorted(PACKAGE.rglob("*.py"))
     inside = [(path, path.relative_to(PACKAGE)) for path in modules]
     inside.remove((PACKAGE / "i18n" / "catalog.py", Path("i18n/catalog.py")))  # It accesses only hasim's own catalogs.
-    return [path for path, name in inside if name.name not in ABOVE and name.parts[0] not in ROOMS_ABOVE]
+    return [path for path, name in inside if name.name not in ABOVE and name.parts[0] not in UPPER_LAYERS]
 
 
-def reaches(path: Path) -> list[str]:
+def find_host_access(path: Path) -> list[str]:
     """Return the imports and calls through which a module could reach the host."""
-    found = []
+    violations = []
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
-            found += [alias.name for alias in node.names if alias.name.split(".")[0] in FORBIDDEN_MODULES]
+            violations += [alias.name for alias in node.names if alias.name.split(".")[0] in FORBIDDEN_MODULES]
         elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
             harmless = all(f"{node.module}.{alias.name}".startswith(HARMLESS) for alias in node.names)
-            found += [node.module] if node.module.split(".")[0] in FORBIDDEN_MODULES and not harmless else []
+            violations += [node.module] if node.module.split(".")[0] in FORBIDDEN_MODULES and not harmless else []
         elif isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in FORBIDDEN_CALLS:
-            found.append(node.func.id)
-    return found
+            violations.append(node.func.id)
+    return violations
 
 
 def test_no_module_can_reach_the_host() -> None:
     """No module at or below the session imports what reaches the host, nor calls what would."""
-    assert {path: found for path in below_the_session() if (found := reaches(path))} == {}
+    assert {path: violations for path in list_isolated_modules() if (violations := find_host_access(path))} == {}
 
 
 SCRIPT = r"""
@@ -66,7 +66,7 @@ from hasim.linux.time_formats import get_timezone
 
 get_timezone("Asia/Tokyo")
 load_catalog("en")
-for name in registry.names():
+for name in registry.list_programs():
     try:
         registry.lookup(name)
     except ImportError:
@@ -119,12 +119,12 @@ def test_a_session_touches_nothing_of_the_host() -> None:
     assert not Path("/tmp/hasim-escaped").exists()
 
 
-def test_the_checks_see_what_they_look_for(tmp_path: Path) -> None:
+def test_isolation_checks_detect_violations(tmp_path: Path) -> None:
     """A module that imports os and opens a file is found, and so is a program that really opens one."""
     path = tmp_path / "bad.py"
     path.write_text("import os\nfrom subprocess import run\nopen('x')\n")
-    assert ["os", "subprocess", "open"] == reaches(path)
-    start = SCRIPT.index("stage = Stage")
+    assert ["os", "subprocess", "open"] == find_host_access(path)
+    start = SCRIPT.index("header = ")
     script = SCRIPT[:start] + "open(sys.argv[1]).close()\nimport socket\nsocket.socket().close()\nprint(len(seen))\n"
     done = subprocess.run(
         [sys.executable, "-c", script, str(path.rename(tmp_path / "data"))], capture_output=True, text=True, timeout=120

@@ -171,7 +171,7 @@ def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
     assert find_unread_pcs_options() <= set(PCS_IDLE)
 
 
-def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
+def test_no_effect_page_is_up_to_date() -> None:
     """Regenerate with ``python -m docs.generators.option_specs``."""
     assert render_page() == PAGE.read_text(encoding="utf-8")
 
@@ -191,14 +191,14 @@ def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
         ),
     ],
 )
-def test_what_is_not_modelled_is_refused(line: str) -> None:
+def test_unsupported_features_are_rejected(line: str) -> None:
     """The error names the feature, the exit status is 3, and nothing changes."""
     said = run_line(MutableCluster(world()), "node1", line)
     assert (said.stdout, said.exit) == ("", 3)
     assert "not model" in said.stderr
 
 
-def test_a_span_of_time_in_the_journal() -> None:
+def test_journalctl_time_range() -> None:
     """--since and --until accept the common time formats."""
     stage = MutableCluster(world())
     whole = run_line(stage, "node1", "journalctl").stdout.splitlines()
@@ -218,6 +218,6 @@ def test_timeout_does_not_pretend_to_have_ended_a_command() -> None:
     assert run_line(stage, "node1", "timeout 5 sleep 8").exit == 3
 
 
-def test_a_file_that_is_no_xml_is_no_fault_of_ours() -> None:
+def test_invalid_xml_is_not_an_internal_error() -> None:
     said = run_line(MutableCluster(world()), "node1", "crm_simulate -R -x a.txt")
     assert (said.exit, said.stderr[:30]) == (78, "crm_simulate: XML is not well-")

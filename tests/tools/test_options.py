@@ -36,12 +36,12 @@ def test_words_become_options_in_order(words: list[str], given: list[tuple[str, 
 
 
 @pytest.mark.parametrize("words", [["-Z"], ["--nosuch"], ["-n"], ["--name"], ["--al"]])
-def test_what_is_not_understood_is_an_error(words: list[str]) -> None:
+def test_invalid_options_are_errors(words: list[str]) -> None:
     with pytest.raises(UsageError):
         parse_args(OPTIONS, words)
 
 
-def test_the_older_library_takes_unique_beginnings() -> None:
+def test_getopt_accepts_unique_prefixes() -> None:
     assert parse_args(OPTIONS, ["--al"], abbreviate=True).given == [("all", None)]
 
 
@@ -54,7 +54,7 @@ def test_the_older_library_takes_unique_beginnings() -> None:
         (["--name"], "Missing argument for --name", "option '--name' requires an argument"),
     ],
 )
-def test_each_library_has_its_own_words(words: list[str], glib: str, getopt: str) -> None:
+def test_error_messages_per_parser_style(words: list[str], glib: str, getopt: str) -> None:
     with pytest.raises(OptionError) as error:
         parse_args(OPTIONS, words)
     assert (glib, getopt) == (str(error.value), error.value.getopt)

@@ -60,7 +60,7 @@ def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> in
             return 1
         return _run(shell, words, parsed.get("file"))
     except QuitShell as quit_:
-        return 0 if quit_.whole else 1
+        return 0 if quit_.succeeded else 1
     finally:
         if shell.shadow_is_temporary:
             cib.leave(shell)

@@ -39,7 +39,7 @@ class QuitShell(Exception):
 
     def __init__(self, succeeded: bool) -> None:
         super().__init__()
-        self.whole = succeeded
+        self.succeeded = succeeded
 
 
 class CrmShell:
@@ -52,7 +52,7 @@ class CrmShell:
         self.shadow = ""
         """The shadow configuration in use, empty for none."""
         self.shadow_is_temporary = False
-        self.what_if = ScratchStatus()
+        self.scratch_status = ScratchStatus()
         self.report: object = None
         """The `HistoryReport`, or None before the ``history`` level is used."""
         self.console = Console(context)

@@ -55,13 +55,13 @@ _STYLE = """\
 """The style sheet of the page."""
 
 
-def render_html(page: StatusReport) -> str:
+def render_html(report: StatusReport) -> str:
     """Render the HTML page. Raises Unsupported if it would include a fencing history."""
-    if build_failed_fencing(page) or build_fencing_history(page):
+    if build_failed_fencing(report) or build_fencing_history(report):
         raise Unsupported("fencing history on a web page", "crm_mon", "")
-    body = [make_element("li", format_pacemakerd_status(page.launcher, page.checked))] if page.checked else []
-    body += [item for make in _SECTIONS for item in make(page)]
-    return wrap_page(page.screen, body, page.style.dialect)
+    body = [make_element("li", format_pacemakerd_status(report.launcher, report.checked))] if report.checked else []
+    body += [item for make in _SECTIONS for item in make(report)]
+    return wrap_page(report.screen, body, report.style.dialect)
 
 
 def wrap_page(screen: MonitorOptions, body: Iterable[HtmlElement], dialect: Dialect) -> str:
@@ -108,26 +108,28 @@ def _build_item(entry: ListEntry, colon: str) -> HtmlElement:
     return make_element("li", make_element("h3", entry.text + colon), make_element("ul", *_build_items(entry.below)))
 
 
-def _build_summary(page: StatusReport) -> list[HtmlElement]:
-    shows, items = page.screen.has_section, []
+def _build_summary(report: StatusReport) -> list[HtmlElement]:
+    shows, items = report.screen.has_section, []
     if shows("stack"):
         items.append(
             _build_labelled_item(
-                "Stack", make_span(get_unique_value(page.cluster, "cluster-infrastructure") or "unknown")
+                "Stack", make_span(get_unique_value(report.cluster, "cluster-infrastructure") or "unknown")
             )
         )
-    if shows("dc") or has_no_dc(page):
-        items.append(_build_labelled_item("Current DC", *_build_dc(page)))
-    if shows("times") and not page.quiet:
-        items.append(_build_labelled_item("Last updated", make_span(page.calendar(page.now))))
-        items.append(_build_labelled_item("Last change", make_span(format_last_change(page.cluster))))
+    if shows("dc") or has_no_dc(report):
+        items.append(_build_labelled_item("Current DC", *_build_dc(report)))
+    if shows("times") and not report.quiet:
+        items.append(_build_labelled_item("Last updated", make_span(report.calendar(report.now))))
+        items.append(_build_labelled_item("Last change", make_span(format_last_change(report.cluster))))
     if shows("counts"):
         items += [
-            make_element("li", make_span(format_node_count(page.cluster))),
-            make_element("li", *_build_resource_count(page)),
+            make_element("li", make_span(format_node_count(report.cluster))),
+            make_element("li", *_build_resource_count(report)),
         ]
     options = (
-        [*_build_text_items(format_cluster_options(page.cluster)), _build_management(page)] if shows("options") else []
+        [*_build_text_items(format_cluster_options(report.cluster)), _build_management(report)]
+        if shows("options")
+        else []
     )
     return _build_optional_section("Cluster Summary", items) + _build_optional_section("Config Options", options)
 
@@ -136,20 +138,20 @@ def _build_labelled_item(name: str, *values: HtmlElement) -> HtmlElement:
     return make_element("li", make_span(f"{name}: ", "bold"), *values)
 
 
-def _build_dc(page: StatusReport) -> list[HtmlElement]:
-    dc = next((node for node in page.cluster.nodes if node.is_dc), None)
+def _build_dc(report: StatusReport) -> list[HtmlElement]:
+    dc = next((node for node in report.cluster.nodes if node.is_dc), None)
     if dc is None:
         return [make_span("NONE", "warning")]
-    version = get_unique_value(page.cluster, "dc-version") or "unknown"
-    mixed = [make_span(" MIXED-VERSION", "warning")] if has_mixed_versions(page.cluster) else []
-    quorum = make_span(" with") if page.cluster.quorate else make_span(" WITHOUT", "warning")
-    name = f"{format_node_name(dc, page.style)} (version {version}) -"
+    version = get_unique_value(report.cluster, "dc-version") or "unknown"
+    mixed = [make_span(" MIXED-VERSION", "warning")] if has_mixed_versions(report.cluster) else []
+    quorum = make_span(" with") if report.cluster.quorate else make_span(" WITHOUT", "warning")
+    name = f"{format_node_name(dc, report.style)} (version {version}) -"
     return [make_span(name), *mixed, make_span(" partition"), quorum, make_span(" quorum")]
 
 
-def _build_resource_count(page: StatusReport) -> list[HtmlElement]:
+def _build_resource_count(report: StatusReport) -> list[HtmlElement]:
     """Return the number of resource instances, and how many are disabled or blocked."""
-    counts = page.counts
+    counts = report.counts
     text = f"{counts.instances} resource instance{'' if counts.instances == 1 else 's'} configured"
     end = " from further action due to failure)" if counts.blocked else ")"
     held = [(counts.disabled, "DISABLED"), (counts.blocked, "BLOCKED")]
@@ -160,8 +162,8 @@ def _build_resource_count(page: StatusReport) -> list[HtmlElement]:
     return [*items, make_span(end)] if items else [make_span(text)]
 
 
-def _build_management(page: StatusReport) -> HtmlElement:
-    options = page.cluster.options
+def _build_management(report: StatusReport) -> HtmlElement:
+    options = report.cluster.options
     label = make_span("Resource management: ")
     if options.maintenance_mode:
         text = " (the cluster will not attempt to start, stop, or recover services)"
@@ -173,18 +175,18 @@ def _build_management(page: StatusReport) -> HtmlElement:
     return make_element("li", "Resource management: enabled")
 
 
-def _build_nodes(page: StatusReport) -> list[HtmlElement]:
-    if not page.screen.has_section("nodes"):
+def _build_nodes(report: StatusReport) -> list[HtmlElement]:
+    if not report.screen.has_section("nodes"):
         return []
-    shown = [node for node in page.cluster.nodes if page.style.is_node_visible(node.name)]
-    return _build_optional_section("Node List", [_build_node(node, page) for node in shown])
+    shown = [node for node in report.cluster.nodes if report.style.is_node_visible(node.name)]
+    return _build_optional_section("Node List", [_build_node(node, report) for node in shown])
 
 
-def _build_node(node: Node, page: StatusReport) -> HtmlElement:
-    name = f"{format_node_name(node, page.style)}:"
-    if not page.style.by_node:
-        return make_element("li", make_span(name, "bold"), *_build_status(node, page))
-    running = build_node_resource_entries(node, page.style)
+def _build_node(node: Node, report: StatusReport) -> HtmlElement:
+    name = f"{format_node_name(node, report.style)}:"
+    if not report.style.by_node:
+        return make_element("li", make_span(name, "bold"), *_build_status(node, report))
+    running = build_node_resource_entries(node, report.style)
     below = (
         [make_element("li", make_element("h3", "Resources"), make_element("ul", *_build_items(running)))]
         if running
@@ -193,11 +195,11 @@ def _build_node(node: Node, page: StatusReport) -> HtmlElement:
     return make_element(
         "li",
         make_element("h3", name),
-        make_element("ul", make_element("li", make_span("Status:"), *_build_status(node, page), *below)),
+        make_element("ul", make_element("li", make_span("Status:"), *_build_status(node, report), *below)),
     )
 
 
-def _build_status(node: Node, page: StatusReport) -> list[HtmlElement]:
+def _build_status(node: Node, report: StatusReport) -> list[HtmlElement]:
     spans = [make_span(" online", "online") if node.online else make_span(" OFFLINE", "offline")]
     active = ", with active resources" if node.running else ""
     if node.standby_on_fail:
@@ -206,32 +208,34 @@ def _build_status(node: Node, page: StatusReport) -> list[HtmlElement]:
         spans.append(make_span(f" (in standby{active})", "standby"))
     if node.maintenance:
         spans.append(make_span(" (in maintenance mode)", "maint"))
-    health = get_node_health(node, page.cluster)
+    health = get_node_health(node, report.cluster)
     if health <= 0:
         spans.append(make_span(" (health is RED)", "health_red") if health < 0 else make_span(_YELLOW, "health_yellow"))
-    feature_set = format_feature_set(node, page.style)
+    feature_set = format_feature_set(node, report.style)
     return [*spans, make_span(feature_set)] if feature_set else spans
 
 
 _YELLOW = " (health is YELLOW)"
 
 
-def _build_resources(page: StatusReport) -> list[HtmlElement]:
-    style = page.style
-    if not page.screen.has_section("resources") or (style.by_node and not style.inactive):
+def _build_resources(report: StatusReport) -> list[HtmlElement]:
+    style = report.style
+    if not report.screen.has_section("resources") or (style.by_node and not style.inactive):
         return []
-    items = _build_items(build_resource_entries(page.cluster, style))
+    items = _build_items(build_resource_entries(report.cluster, style))
     return _build_section(get_resource_title(style), items or _build_text_items([format_no_resources(style)]))
 
 
-def _build_attributes(page: StatusReport) -> list[HtmlElement]:
-    if not page.screen.has_section("attributes"):
+def _build_attributes(report: StatusReport) -> list[HtmlElement]:
+    if not report.screen.has_section("attributes"):
         return []
     sections = []
-    for node in list_attribute_nodes(page.cluster, page.style):
-        items = [_build_attribute(name, value, node) for name, value in list_visible_attributes(node, page.style)]
+    for node in list_attribute_nodes(report.cluster, report.style):
+        items = [_build_attribute(name, value, node) for name, value in list_visible_attributes(node, report.style)]
         sections.append(
-            make_element("li", make_element("h3", f"{format_node_name(node, page.style)}:"), make_element("ul", *items))
+            make_element(
+                "li", make_element("h3", f"{format_node_name(node, report.style)}:"), make_element("ul", *items)
+            )
         )
     return _build_optional_section("Node Attributes", sections)
 
@@ -245,16 +249,16 @@ def _build_attribute(name: str, value: str, node: Node) -> HtmlElement:
     return make_element("li", make_span(text), make_span(remark, "bold"))
 
 
-def _build_history(page: StatusReport) -> list[HtmlElement]:
-    shows = page.screen.has_section
-    if not has_history(page.cluster, page.style) or not (shows("operations") or shows("failcounts")):
+def _build_history(report: StatusReport) -> list[HtmlElement]:
+    shows = report.screen.has_section
+    if not has_history(report.cluster, report.style) or not (shows("operations") or shows("failcounts")):
         return []
     if shows("operations"):
         return _build_section(
-            "Operations", _build_node_items(build_operation_entries(page.cluster, page.style, page.calendar))
+            "Operations", _build_node_items(build_operation_entries(report.cluster, report.style, report.calendar))
         )
     return _build_section(
-        "Migration Summary", _build_node_items(build_migration_summary(page.cluster, page.style, page.calendar))
+        "Migration Summary", _build_node_items(build_migration_summary(report.cluster, report.style, report.calendar))
     )
 
 
@@ -263,27 +267,27 @@ def _build_node_items(entries: Iterable[ListEntry]) -> list[HtmlElement]:
     return [_build_item(replace(entry, text=entry.text.removeprefix("Node: ")), ":") for entry in entries]
 
 
-def _build_failures(page: StatusReport) -> list[HtmlElement]:
-    if not page.screen.has_section("failures"):
+def _build_failures(report: StatusReport) -> list[HtmlElement]:
+    if not report.screen.has_section("failures"):
         return []
-    failures = list_failures(page.cluster, page.style)
-    lines = [line for failure in failures for line in format_failure(failure, page.style, page.calendar)]
+    failures = list_failures(report.cluster, report.style)
+    lines = [line for failure in failures for line in format_failure(failure, report.style, report.calendar)]
     return _build_optional_section("Failed Resource Actions", _build_text_items(lines))
 
 
-def _build_tickets(page: StatusReport) -> list[HtmlElement]:
-    if not page.screen.has_section("tickets"):
+def _build_tickets(report: StatusReport) -> list[HtmlElement]:
+    if not report.screen.has_section("tickets"):
         return []
-    lines = format_tickets(page.cluster, page.calendar, page.style, gap="\t")
+    lines = format_tickets(report.cluster, report.calendar, report.style, gap="\t")
     return _build_optional_section("Tickets", _build_text_items(lines))
 
 
-def _build_bans(page: StatusReport) -> list[HtmlElement]:
-    if not page.screen.has_section("bans"):
+def _build_bans(report: StatusReport) -> list[HtmlElement]:
+    if not report.screen.has_section("bans"):
         return []
     return _build_optional_section(
         "Negative Location Constraints",
-        _build_text_items(format_bans(page.cluster, page.style, page.screen.ban_prefix)),
+        _build_text_items(format_bans(report.cluster, report.style, report.screen.ban_prefix)),
     )
 
 

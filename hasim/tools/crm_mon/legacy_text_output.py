@@ -26,67 +26,69 @@ from hasim.tools.status_format.resources import build_resource_entries
 __all__ = ["render_legacy_text"]
 
 
-def render_legacy_text(page: StatusReport) -> str:
+def render_legacy_text(report: StatusReport) -> str:
     """Render the status as text."""
-    return "".join(line + "\n" for line in _iter_lines(page))
+    return "".join(line + "\n" for line in _iter_lines(report))
 
 
-def _iter_lines(page: StatusReport) -> Iterator[str]:
-    shows = page.screen.has_section
+def _iter_lines(report: StatusReport) -> Iterator[str]:
+    shows = report.screen.has_section
     if shows("stack"):
-        yield f"Stack: {page.cluster.options.values.get('cluster-infrastructure', 'unknown')}"
-    if shows("dc") or has_no_dc(page):
-        yield f"Current DC: {format_dc(page)}"
+        yield f"Stack: {report.cluster.options.values.get('cluster-infrastructure', 'unknown')}"
+    if shows("dc") or has_no_dc(report):
+        yield f"Current DC: {format_dc(report)}"
     if shows("times"):
-        yield from _format_times(page)
+        yield from _format_times(report)
     if shows("counts"):
-        yield from ("", format_node_count(page.cluster), format_resource_count(page.counts, page.style))
+        yield from ("", format_node_count(report.cluster), format_resource_count(report.counts, report.style))
     if shows("maint-mode"):
-        yield from format_management_warning(page.cluster)
+        yield from format_management_warning(report.cluster)
     if shows("nodes"):
-        yield from ("", *_format_nodes(page))
+        yield from ("", *_format_nodes(report))
     if shows("resources"):
-        yield from _format_resources(page)
+        yield from _format_resources(report)
     if shows("attributes"):
-        yield from _format_tree("Node Attributes", build_attribute_tree(page), "    + ")
+        yield from _format_tree("Node Attributes", build_attribute_tree(report), "    + ")
     if shows("operations"):
-        yield from _format_tree("Operations", build_operation_entries(page.cluster, page.style, page.calendar), "   ")
+        yield from _format_tree(
+            "Operations", build_operation_entries(report.cluster, report.style, report.calendar), "   "
+        )
     elif shows("failcounts"):
         yield from _format_tree(
-            "Migration Summary", build_migration_summary(page.cluster, page.style, page.calendar), "   "
+            "Migration Summary", build_migration_summary(report.cluster, report.style, report.calendar), "   "
         )
     if shows("failures"):
-        yield from _format_failures(page)
-    yield from format_legacy_failed_fencing(page)
+        yield from _format_failures(report)
+    yield from format_legacy_failed_fencing(report)
     if shows("tickets"):
-        yield from _format_list("Tickets", format_tickets(page.cluster, page.calendar, page.style))
+        yield from _format_list("Tickets", format_tickets(report.cluster, report.calendar, report.style))
     if shows("bans"):
-        bans = format_bans(page.cluster, page.style, page.screen.ban_prefix)
+        bans = format_bans(report.cluster, report.style, report.screen.ban_prefix)
         yield from _format_list("Negative Location Constraints", bans)
-    yield from format_legacy_fencing_history(page)
+    yield from format_legacy_fencing_history(report)
 
 
-def _format_times(page: StatusReport) -> list[str]:
-    updated, change = f"Last updated: {page.calendar(page.now)}", format_last_change(page.cluster)
-    known = any(page.cluster.cib.root.get(name) for name in ("update-user", "update-client", "update-origin"))
+def _format_times(report: StatusReport) -> list[str]:
+    updated, change = f"Last updated: {report.calendar(report.now)}", format_last_change(report.cluster)
+    known = any(report.cluster.cib.root.get(name) for name in ("update-user", "update-client", "update-origin"))
     return [updated, f"Last change: {change}"] if known else [f"{updated}\t\tLast change: {change}"]
 
 
-def _format_nodes(page: StatusReport) -> Iterator[str]:
-    if not page.style.by_node:
-        for entry in build_node_entries(page.cluster, page.style):
+def _format_nodes(report: StatusReport) -> Iterator[str]:
+    if not report.style.by_node:
+        for entry in build_node_entries(report.cluster, report.style):
             yield entry.text
         return
-    for entry in build_node_tree(page):
+    for entry in build_node_tree(report):
         yield entry.text
         yield from (f"\t{below.text}" for below in entry.below)
 
 
-def _format_resources(page: StatusReport) -> list[str]:
-    style = page.style
+def _format_resources(report: StatusReport) -> list[str]:
+    style = report.style
     if style.by_node and not style.inactive:
         return []
-    lines = render_entries(build_resource_entries(page.cluster, style), style.dialect)
+    lines = render_entries(build_resource_entries(report.cluster, style), style.dialect)
     title = (
         "Inactive resources" if style.by_node else "Full list of resources" if style.inactive else "Active resources"
     )
@@ -102,11 +104,11 @@ def _format_tree(title: str, entries: list[ListEntry], indent: str) -> Iterator[
             yield from (f"    + {operation.text}" for operation in below.below)
 
 
-def _format_failures(page: StatusReport) -> list[str]:
-    failures = list_failures(page.cluster, page.style)
+def _format_failures(report: StatusReport) -> list[str]:
+    failures = list_failures(report.cluster, report.style)
     lines = []
     for failure in failures:
-        first, *more = format_failure(failure, page.style, page.calendar)
+        first, *more = format_failure(failure, report.style, report.calendar)
         lines += [f"* {first}", *more]
     return ["", "Failed Resource Actions:", *lines] if lines else []
 

@@ -97,7 +97,7 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str])
     fencing = get_fencing_history(
         context, full="fence-history" in screen.parsed, calendar=style.dialect.has_plain_lists
     )
-    page = StatusReport(
+    report = StatusReport(
         *(
             cluster,
             screen,
@@ -113,20 +113,20 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str])
         quiet="quiet" in screen.parsed,
         checked=checked,
     )
-    context.out(_render(page, arguments))
+    context.out(_render(report, arguments))
     return 0
 
 
-def _render(page: StatusReport, arguments: list[str]) -> str:
-    if page.screen.form == "html":
-        return render_html(page)
-    if page.screen.form != "xml":
-        return render_legacy_text(page) if page.style.dialect.has_plain_lists else render_text(page)
+def _render(report: StatusReport, arguments: list[str]) -> str:
+    if report.screen.form == "html":
+        return render_html(report)
+    if report.screen.form != "xml":
+        return render_legacy_text(report) if report.style.dialect.has_plain_lists else render_text(report)
     head = []
-    if page.checked:  # 2.1 begins with the state of pacemakerd
-        state = page.launcher.removeprefix("Pacemaker is ")
-        head = [Element("pacemakerd", {"sys_from": "pacemakerd", "state": state, "last_updated": page.checked})]
-    return _render_xml(page.screen, head + build_sections(page), page.style.dialect, arguments)
+    if report.checked:  # 2.1 begins with the state of pacemakerd
+        state = report.launcher.removeprefix("Pacemaker is ")
+        head = [Element("pacemakerd", {"sys_from": "pacemakerd", "state": state, "last_updated": report.checked})]
+    return _render_xml(report.screen, head + build_sections(report), report.style.dialect, arguments)
 
 
 def _render_xml(screen: MonitorOptions, content: list[Element], dialect: Dialect, arguments: list[str]) -> str:

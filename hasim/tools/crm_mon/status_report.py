@@ -62,15 +62,15 @@ class StatusReport:
     """When pacemakerd reported that state; empty where the dialect does not show it."""
 
 
-def format_dc(page: StatusReport) -> str:
+def format_dc(report: StatusReport) -> str:
     """Return the DC, its version, and whether its partition has quorum."""
-    dc = next((node for node in page.cluster.nodes if node.is_dc), None)
+    dc = next((node for node in report.cluster.nodes if node.is_dc), None)
     if dc is None:
         return "NONE"
-    version = get_unique_value(page.cluster, "dc-version") or "unknown"
-    mixed = "MIXED-VERSION " if not page.style.dialect.has_plain_lists and has_mixed_versions(page.cluster) else ""
-    quorum = "with quorum" if page.cluster.quorate else "WITHOUT quorum"
-    return f"{format_node_name(dc, page.style)} (version {version}) - {mixed}partition {quorum}"
+    version = get_unique_value(report.cluster, "dc-version") or "unknown"
+    mixed = "MIXED-VERSION " if not report.style.dialect.has_plain_lists and has_mixed_versions(report.cluster) else ""
+    quorum = "with quorum" if report.cluster.quorate else "WITHOUT quorum"
+    return f"{format_node_name(dc, report.style)} (version {version}) - {mixed}partition {quorum}"
 
 
 def format_pacemakerd_status(state: str, checked: str) -> str:
@@ -84,9 +84,9 @@ def get_unique_value(cluster: WorkingSet, name: str) -> str:
     return pairs[0].get("value", "") or "" if len(pairs) == 1 else ""
 
 
-def has_no_dc(page: StatusReport) -> bool:
+def has_no_dc(report: StatusReport) -> bool:
     """Return whether no DC is known, which is shown even if the section is not selected."""
-    return not any(node.is_dc for node in page.cluster.nodes)
+    return not any(node.is_dc for node in report.cluster.nodes)
 
 
 def format_last_change(cluster: WorkingSet) -> str:
@@ -110,20 +110,20 @@ def format_management_warning(cluster: WorkingSet) -> list[str]:
     return []
 
 
-def build_node_tree(page: StatusReport) -> list[ListEntry]:
+def build_node_tree(report: StatusReport) -> list[ListEntry]:
     """Return the entries of the node list; when grouped by node, each with its resources."""
-    if not page.style.by_node:
-        return build_node_entries(page.cluster, page.style)
-    shown = (node for node in page.cluster.nodes if page.style.is_node_visible(node.name))
-    return [entry for node in shown if (entry := _add_resources(node, page)) is not None]
+    if not report.style.by_node:
+        return build_node_entries(report.cluster, report.style)
+    shown = (node for node in report.cluster.nodes if report.style.is_node_visible(node.name))
+    return [entry for node in shown if (entry := _add_resources(node, report)) is not None]
 
 
-def _add_resources(node: Node, page: StatusReport) -> ListEntry | None:
-    running = tuple(build_node_resource_entries(node, page.style))
-    if page.style.brief and not node.running and not page.style.dialect.has_plain_lists:
+def _add_resources(node: Node, report: StatusReport) -> ListEntry | None:
+    running = tuple(build_node_resource_entries(node, report.style))
+    if report.style.brief and not node.running and not report.style.dialect.has_plain_lists:
         return None
-    below = running if page.style.dialect.has_plain_lists else (ListEntry("Resources", running, heading=True),)
-    return ListEntry(format_node_line(node, page.cluster, page.style), below, heading=True)
+    below = running if report.style.dialect.has_plain_lists else (ListEntry("Resources", running, heading=True),)
+    return ListEntry(format_node_line(node, report.cluster, report.style), below, heading=True)
 
 
 def format_no_resources(style: DisplayOptions) -> str:
@@ -132,12 +132,12 @@ def format_no_resources(style: DisplayOptions) -> str:
     return f"No {which}resources"
 
 
-def build_attribute_tree(page: StatusReport) -> list[ListEntry]:
+def build_attribute_tree(report: StatusReport) -> list[ListEntry]:
     """Return the entries of the nodes with their attributes below."""
-    nodes = list_attribute_nodes(page.cluster, page.style)
-    lines = {node: format_attributes(node, page.style) for node in nodes}
+    nodes = list_attribute_nodes(report.cluster, report.style)
+    lines = {node: format_attributes(node, report.style) for node in nodes}
     return [
-        ListEntry(format_node_heading(node, page.style), tuple(map(ListEntry, lines[node])), heading=True)
+        ListEntry(format_node_heading(node, report.style), tuple(map(ListEntry, lines[node])), heading=True)
         for node in nodes
     ]
 

@@ -26,9 +26,9 @@ from hasim.tools.status_format.resources import build_resource_entries
 __all__ = ["format_cluster_options", "get_resource_title", "render_text"]
 
 
-def render_text(page: StatusReport) -> str:
+def render_text(report: StatusReport) -> str:
     """Render the status as text."""
-    sections = [section for make in _SECTIONS if (section := make(page)) is not None]
+    sections = [section for make in _SECTIONS if (section := make(report)) is not None]
     return "\n".join("".join(line + "\n" for line in lines) for lines in sections)
 
 
@@ -40,31 +40,31 @@ def _build_items(texts: list[str]) -> list[str]:
     return [f"  * {text}" for text in texts]
 
 
-def _build_summary(page: StatusReport) -> list[str] | None:
-    shows = page.screen.has_section
+def _build_summary(report: StatusReport) -> list[str] | None:
+    shows = report.screen.has_section
     texts = []
     if shows("stack"):
-        launcher = f" ({page.launcher})" if page.launcher and page.style.dialect.has_fuller_lists else ""
-        texts.append(f"Stack: {get_unique_value(page.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}")
-    if shows("dc") or has_no_dc(page):
-        texts.append(f"Current DC: {format_dc(page)}")
-    if shows("times") and not page.quiet:
-        texts += _format_times(page)
+        launcher = f" ({report.launcher})" if report.launcher and report.style.dialect.has_fuller_lists else ""
+        texts.append(f"Stack: {get_unique_value(report.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}")
+    if shows("dc") or has_no_dc(report):
+        texts.append(f"Current DC: {format_dc(report)}")
+    if shows("times") and not report.quiet:
+        texts += _format_times(report)
     if shows("counts"):
-        texts += [format_node_count(page.cluster), format_resource_count(page.counts, page.style)]
+        texts += [format_node_count(report.cluster), format_resource_count(report.counts, report.style)]
     lines = _build_items(texts)
     if shows("options"):
-        lines += _build_items(format_cluster_options(page.cluster))
+        lines += _build_items(format_cluster_options(report.cluster))
     if shows("maint-mode"):
-        lines += format_management_warning(page.cluster)
+        lines += format_management_warning(report.cluster)
     return _build_section("Cluster Summary", lines)
 
 
-def _format_times(page: StatusReport) -> list[str]:
-    updated = f"Last updated: {page.calendar(page.now)}"
-    if page.style.dialect.has_fuller_lists and page.node:
-        updated += f" on {page.node}"
-    return [updated, f"Last change:  {format_last_change(page.cluster)}"]
+def _format_times(report: StatusReport) -> list[str]:
+    updated = f"Last updated: {report.calendar(report.now)}"
+    if report.style.dialect.has_fuller_lists and report.node:
+        updated += f" on {report.node}"
+    return [updated, f"Last change:  {format_last_change(report.cluster)}"]
 
 
 def format_cluster_options(cluster: WorkingSet) -> list[str]:
@@ -83,11 +83,15 @@ def format_cluster_options(cluster: WorkingSet) -> list[str]:
     return texts
 
 
-def _build_nodes(page: StatusReport) -> list[str] | None:
-    if not page.screen.has_section("nodes"):
+def _build_nodes(report: StatusReport) -> list[str] | None:
+    if not report.screen.has_section("nodes"):
         return None
-    lines = render_entries(build_node_tree(page), page.style.dialect)
-    return ["Node List:", *lines] if any(page.style.is_node_visible(node.name) for node in page.cluster.nodes) else None
+    lines = render_entries(build_node_tree(report), report.style.dialect)
+    return (
+        ["Node List:", *lines]
+        if any(report.style.is_node_visible(node.name) for node in report.cluster.nodes)
+        else None
+    )
 
 
 def get_resource_title(style: DisplayOptions) -> str:
@@ -97,54 +101,55 @@ def get_resource_title(style: DisplayOptions) -> str:
     return "Full List of Resources" if style.inactive else "Active Resources"
 
 
-def _build_resources(page: StatusReport) -> list[str] | None:
-    style = page.style
-    if not page.screen.has_section("resources") or (style.by_node and not style.inactive):
+def _build_resources(report: StatusReport) -> list[str] | None:
+    style = report.style
+    if not report.screen.has_section("resources") or (style.by_node and not style.inactive):
         return None
-    lines = render_entries(build_resource_entries(page.cluster, style), style.dialect)
+    lines = render_entries(build_resource_entries(report.cluster, style), style.dialect)
     return _build_section(get_resource_title(style), lines or [f"  * {format_no_resources(style)}"])
 
 
-def _build_attributes(page: StatusReport) -> list[str] | None:
-    if not page.screen.has_section("attributes"):
+def _build_attributes(report: StatusReport) -> list[str] | None:
+    if not report.screen.has_section("attributes"):
         return None
-    return _build_section("Node Attributes", render_entries(build_attribute_tree(page), page.style.dialect))
+    return _build_section("Node Attributes", render_entries(build_attribute_tree(report), report.style.dialect))
 
 
-def _build_history(page: StatusReport) -> list[str] | None:
-    dialect = page.style.dialect
-    if page.screen.has_section("operations"):
-        tree = build_operation_entries(page.cluster, page.style, page.calendar)
-        return _build_history_section("Operations", page, render_entries(tree, dialect))
-    if page.screen.has_section("failcounts"):
-        tree = build_migration_summary(page.cluster, page.style, page.calendar)
-        return _build_history_section("Migration Summary", page, render_entries(tree, dialect))
+def _build_history(report: StatusReport) -> list[str] | None:
+    dialect = report.style.dialect
+    if report.screen.has_section("operations"):
+        tree = build_operation_entries(report.cluster, report.style, report.calendar)
+        return _build_history_section("Operations", report, render_entries(tree, dialect))
+    if report.screen.has_section("failcounts"):
+        tree = build_migration_summary(report.cluster, report.style, report.calendar)
+        return _build_history_section("Migration Summary", report, render_entries(tree, dialect))
     return None
 
 
-def _build_history_section(title: str, page: StatusReport, lines: list[str]) -> list[str] | None:
-    return [f"{title}:", *lines] if has_history(page.cluster, page.style) else None
+def _build_history_section(title: str, report: StatusReport, lines: list[str]) -> list[str] | None:
+    return [f"{title}:", *lines] if has_history(report.cluster, report.style) else None
 
 
-def _build_failures(page: StatusReport) -> list[str] | None:
-    if not page.screen.has_section("failures"):
+def _build_failures(report: StatusReport) -> list[str] | None:
+    if not report.screen.has_section("failures"):
         return None
-    failures = list_failures(page.cluster, page.style)
-    texts = [line for failure in failures for line in format_failure(failure, page.style, page.calendar)]
+    failures = list_failures(report.cluster, report.style)
+    texts = [line for failure in failures for line in format_failure(failure, report.style, report.calendar)]
     return _build_section("Failed Resource Actions", _build_items(texts))
 
 
-def _build_tickets(page: StatusReport) -> list[str] | None:
-    if not page.screen.has_section("tickets"):
+def _build_tickets(report: StatusReport) -> list[str] | None:
+    if not report.screen.has_section("tickets"):
         return None
-    return _build_section("Tickets", _build_items(format_tickets(page.cluster, page.calendar, page.style)))
+    return _build_section("Tickets", _build_items(format_tickets(report.cluster, report.calendar, report.style)))
 
 
-def _build_bans(page: StatusReport) -> list[str] | None:
-    if not page.screen.has_section("bans"):
+def _build_bans(report: StatusReport) -> list[str] | None:
+    if not report.screen.has_section("bans"):
         return None
     return _build_section(
-        "Negative Location Constraints", _build_items(format_bans(page.cluster, page.style, page.screen.ban_prefix))
+        "Negative Location Constraints",
+        _build_items(format_bans(report.cluster, report.style, report.screen.ban_prefix)),
     )
 
 

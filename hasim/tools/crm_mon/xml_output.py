@@ -41,55 +41,55 @@ from hasim.tools.xml_output import format_boolean
 __all__ = ["build_sections"]
 
 
-def build_sections(page: StatusReport) -> list[Element]:
+def build_sections(report: StatusReport) -> list[Element]:
     """Return the content of the document: one element per section."""
-    return [element for make in _SECTIONS if (element := make(page)) is not None]
+    return [element for make in _SECTIONS if (element := make(report)) is not None]
 
 
-def _build_summary(page: StatusReport) -> Element | None:
-    shows, cluster = page.screen.has_section, page.cluster
+def _build_summary(report: StatusReport) -> Element | None:
+    shows, cluster = report.screen.has_section, report.cluster
     elements = []
     if shows("stack"):
         elements.append(Element("stack", {"type": get_unique_value(cluster, "cluster-infrastructure") or "unknown"}))
-    if shows("dc") or has_no_dc(page):
-        elements.append(_build_dc(page))
-    if shows("times") and not page.quiet:
-        elements += _build_times(page)
+    if shows("dc") or has_no_dc(report):
+        elements.append(_build_dc(report))
+    if shows("times") and not report.quiet:
+        elements += _build_times(report)
     if shows("counts"):
-        counts = page.counts
+        counts = report.counts
         elements.append(Element("nodes_configured", {"number": str(len(cluster.nodes))}))
         attributes = {"number": counts.instances, "disabled": counts.disabled, "blocked": counts.blocked}
         elements.append(Element("resources_configured", {name: str(value) for name, value in attributes.items()}))
     if shows("options"):
-        elements.append(_build_options(page))
+        elements.append(_build_options(report))
     return Element("summary", {}, tuple(elements)) if elements else None
 
 
-def _build_dc(page: StatusReport) -> Element:
-    dc = next((node for node in page.cluster.nodes if node.is_dc), None)
+def _build_dc(report: StatusReport) -> Element:
+    dc = next((node for node in report.cluster.nodes if node.is_dc), None)
     if dc is None:
         return Element("current_dc", {"present": "false"})
     attributes = {
         "present": "true",
-        "version": get_unique_value(page.cluster, "dc-version"),
+        "version": get_unique_value(report.cluster, "dc-version"),
         "name": dc.name,
         "id": dc.id,
-        "with_quorum": format_boolean(page.cluster.quorate),
-        "mixed_version": format_boolean(has_mixed_versions(page.cluster)),
+        "with_quorum": format_boolean(report.cluster.quorate),
+        "mixed_version": format_boolean(has_mixed_versions(report.cluster)),
     }
     return Element("current_dc", attributes)
 
 
-def _build_times(page: StatusReport) -> Iterator[Element]:
-    root = page.cluster.cib.root
-    yield Element("last_update", {"time": page.calendar(page.now)})
+def _build_times(report: StatusReport) -> Iterator[Element]:
+    root = report.cluster.cib.root
+    yield Element("last_update", {"time": report.calendar(report.now)})
     names = (("time", "cib-last-written"), ("user", "update-user"), ("client", "update-client"))
     attributes = {name: root.get(source) or "" for name, source in (*names, ("origin", "update-origin"))}
     yield Element("last_change", attributes)
 
 
-def _build_options(page: StatusReport) -> Element:
-    options = page.cluster.options
+def _build_options(report: StatusReport) -> Element:
+    options = report.cluster.options
     policy = {"fence": "suicide"}.get(options.no_quorum_policy, options.no_quorum_policy)
     attributes = {
         "stonith-enabled": format_boolean(options.fencing_enabled),
@@ -97,37 +97,39 @@ def _build_options(page: StatusReport) -> Element:
         "no-quorum-policy": policy,
         "maintenance-mode": format_boolean(options.maintenance_mode),
         "stop-all-resources": format_boolean(options.stop_all_resources),
-        "stonith-timeout-ms": _format_milliseconds(page, "stonith-timeout", "60s"),
-        "priority-fencing-delay-ms": _format_milliseconds(page, "priority-fencing-delay", "0"),
+        "stonith-timeout-ms": _format_milliseconds(report, "stonith-timeout", "60s"),
+        "priority-fencing-delay-ms": _format_milliseconds(report, "priority-fencing-delay", "0"),
     }
     return Element("cluster_options", attributes)
 
 
-def _format_milliseconds(page: StatusReport, option: str, default: str) -> str:
-    return str(parse_duration(page.cluster.options.values.get(option, default)))
+def _format_milliseconds(report: StatusReport, option: str, default: str) -> str:
+    return str(parse_duration(report.cluster.options.values.get(option, default)))
 
 
-def _build_nodes(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("nodes"):
+def _build_nodes(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("nodes"):
         return None
-    shown = (node for node in page.cluster.nodes if page.style.is_node_visible(node.name))
-    return Element("nodes", {}, tuple(build_node_element(node, page.cluster, page.style) for node in shown))
+    shown = (node for node in report.cluster.nodes if report.style.is_node_visible(node.name))
+    return Element("nodes", {}, tuple(build_node_element(node, report.cluster, report.style) for node in shown))
 
 
-def _build_resources(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("resources"):
+def _build_resources(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("resources"):
         return None
-    shown = list_visible_resources(page.cluster, page.style)
-    elements = (build_resource_element(resource, page.style) for resource in shown)
+    shown = list_visible_resources(report.cluster, report.style)
+    elements = (build_resource_element(resource, report.style) for resource in shown)
     return Element("resources", {}, tuple(element for element in elements if element is not None)) if shown else None
 
 
-def _build_attributes(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("attributes"):
+def _build_attributes(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("attributes"):
         return None
     elements = []
-    for node in list_attribute_nodes(page.cluster, page.style):
-        below = tuple(_build_attribute(name, value, node) for name, value in list_visible_attributes(node, page.style))
+    for node in list_attribute_nodes(report.cluster, report.style):
+        below = tuple(
+            _build_attribute(name, value, node) for name, value in list_visible_attributes(node, report.style)
+        )
         elements.append(Element("node", {"name": node.name}, below))
     return Element("node_attributes", {}, tuple(elements)) if elements else None
 
@@ -138,21 +140,21 @@ def _build_attribute(name: str, value: str, node: Node) -> Element:
     return Element("attribute", {"name": name, "value": value, **more})
 
 
-def _build_history(page: StatusReport) -> Element | None:
-    shows = page.screen.has_section
+def _build_history(report: StatusReport) -> Element | None:
+    shows = report.screen.has_section
     if not shows("operations") and not shows("failcounts"):
         return None
     elements = []
-    for node in list_history_nodes(page.cluster, page.style):
-        below = tuple(_build_resource_histories(node, page))
+    for node in list_history_nodes(report.cluster, report.style):
+        below = tuple(_build_resource_histories(node, report))
         if below:
             elements.append(Element("node", {"name": node.name}, below))
-    return Element("node_history", {}, tuple(elements)) if has_history(page.cluster, page.style) else None
+    return Element("node_history", {}, tuple(elements)) if has_history(report.cluster, report.style) else None
 
 
-def _build_resource_histories(node: Node, page: StatusReport) -> Iterator[Element]:
-    operations = page.screen.has_section("operations")
-    for name, resource, history in list_resource_histories(node, page.cluster, page.style):
+def _build_resource_histories(node: Node, report: StatusReport) -> Iterator[Element]:
+    operations = report.screen.has_section("operations")
+    for name, resource, history in list_resource_histories(node, report.cluster, report.style):
         counted = fail_count(resource, node, effective=False) if isinstance(resource, Primitive) else FailCount()
         listed = list_operations(history) if operations else []
         if not listed if operations else not counted.count:
@@ -165,47 +167,47 @@ def _build_resource_histories(node: Node, page: StatusReport) -> Iterator[Elemen
         if counted.count > 0:
             attributes["fail-count"] = str(counted.count)
             if counted.last > 0:
-                attributes["last-failure"] = page.calendar(counted.last)
-        below = tuple(_build_operation(*item, page) for item in listed)
+                attributes["last-failure"] = report.calendar(counted.last)
+        below = tuple(_build_operation(*item, report) for item in listed)
         yield Element("resource_history", attributes, below)
 
 
-def _build_operation(operation: HistoryEntry, entry: Element, page: StatusReport) -> Element:
+def _build_operation(operation: HistoryEntry, entry: Element, report: StatusReport) -> Element:
     rc = get_recorded_rc(operation)
     attributes = {
         "call": entry.get("call-id") or "",
         "task": get_recorded_task(operation),
         "rc": str(rc),
-        "rc_text": describe_agent_exit(rc, page.style.dialect),
+        "rc_text": describe_agent_exit(rc, report.style.dialect),
     }
     if operation.interval_ms > 0:
         attributes["interval"] = f"{operation.interval_ms}ms"
     if get_last_change(entry) > 0:
-        attributes["last-rc-change"] = page.calendar(get_last_change(entry))
+        attributes["last-rc-change"] = report.calendar(get_last_change(entry))
     times = ("exec-time", "queue-time")
     attributes |= {name: f"{entry.get(name)}ms" for name in times if name in entry.attributes}
     return Element("operation_history", attributes)
 
 
-def _build_failures(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("failures"):
+def _build_failures(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("failures"):
         return None
     elements = []
-    for failure in list_failures(page.cluster, page.style):
+    for failure in list_failures(report.cluster, report.style):
         operation = failure.operation
         key = {"op_key": operation.operation_key} if operation.operation_key else {"id": operation.id}
         attributes = {
             **key,
             "node": failure.node.name,
-            "exitstatus": describe_agent_exit(max(operation.rc, 0), page.style.dialect),
+            "exitstatus": describe_agent_exit(max(operation.rc, 0), report.style.dialect),
             "exitreason": _get_exit_reason(failure),
             "exitcode": str(max(operation.rc, 0)),
             "call": get_recorded_value(failure, "call-id") or "",
-            "status": describe_execution_status(max(operation.status, 0), page.style.dialect),
+            "status": describe_execution_status(max(operation.status, 0), report.style.dialect),
         }
         changed = parse_integer(get_recorded_value(failure, "last-rc-change")) or 0
         if changed > 0:
-            attributes["last-rc-change"] = page.date(changed)
+            attributes["last-rc-change"] = report.date(changed)
             times = (
                 ("queued", get_recorded_value(failure, "queue-time")),
                 ("exec", get_recorded_value(failure, "exec-time")),
@@ -223,34 +225,34 @@ def _get_exit_reason(failure: FailedOperation) -> str:
     return "none" if reason is None else escape_like_pacemaker(reason)
 
 
-def _build_fencing(page: StatusReport) -> Element | None:
-    shows = page.screen.has_section
+def _build_fencing(report: StatusReport) -> Element | None:
+    shows = report.screen.has_section
     if not any(shows(f"fencing-{category}") for category in ("failed", "pending", "succeeded")):
         return None
-    elements = build_fencing_elements(page.fencing)
-    included = page.launcher and not page.style.dialect.omits_empty_fencing_history
+    elements = build_fencing_elements(report.fencing)
+    included = report.launcher and not report.style.dialect.omits_empty_fencing_history
     return Element("fence_history", {"status": "0"}, tuple(elements)) if included or elements else None
 
 
-def _build_tickets(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("tickets"):
+def _build_tickets(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("tickets"):
         return None
     elements = []
-    for ticket in sort_tickets(page.cluster):
+    for ticket in sort_tickets(report.cluster):
         status = "granted" if ticket.granted else "revoked"
         attributes = {"id": ticket.id, "status": status, "standby": format_boolean(ticket.standby)}
         granted = get_grant_time(ticket.attributes)
         if granted >= 0:
-            attributes["last-granted"] = page.calendar(granted)
+            attributes["last-granted"] = report.calendar(granted)
         elements.append(Element("ticket", attributes))
     return Element("tickets", {}, tuple(elements)) if elements else None
 
 
-def _build_bans(page: StatusReport) -> Element | None:
-    if not page.screen.has_section("bans"):
+def _build_bans(report: StatusReport) -> Element | None:
+    if not report.screen.has_section("bans"):
         return None
     elements = []
-    for ban in list_bans(page.cluster, page.style, page.screen.ban_prefix):
+    for ban in list_bans(report.cluster, report.style, report.screen.ban_prefix):
         promoted = format_boolean(ban.promoted)
         names = {"promoted-only": promoted, "master_only": promoted}
         attributes = {"id": ban.id, "resource": ban.resource, "node": ban.node.name, "weight": str(ban.score), **names}

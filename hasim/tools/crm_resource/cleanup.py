@@ -14,7 +14,7 @@ from hasim.tools.hash_order import sort_in_hash_order
 __all__ = ["cleanup", "fail", "refresh"]
 
 _STEP = 0.05
-_PATIENCE = 60.0
+_REPLY_TIMEOUT = 60.0
 _NOT_CONNECTED = 102
 
 
@@ -51,7 +51,7 @@ class _ReplyCounter:
         else:
             self.run.out(f"Waiting for {number} {noun} from the controller")
         waited = 0.0
-        while self.outstanding > 0 and waited < _PATIENCE:
+        while self.outstanding > 0 and waited < _REPLY_TIMEOUT:
             self.run.context.wait(_STEP)
             waited += _STEP
             self._poll_while_waiting(old)

@@ -6,9 +6,11 @@ from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.hash_order import sort_in_hash_order
 from hasim.tools.options import ParsedArgs
 
-__all__ = ["TAKING_WORDS", "parse_overrides", "reject_operands"]
+__all__ = ["COMMANDS_WITH_OPERANDS", "parse_overrides", "reject_operands"]
 
-TAKING_WORDS = (*("validate", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),)
+COMMANDS_WITH_OPERANDS = (
+    *("validate", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),
+)
 """The commands that accept such operands."""
 
 

@@ -28,7 +28,7 @@ from hasim.tools.crm_resource.parameter import (
     set_parameter,
     set_property,
 )
-from hasim.tools.crm_resource.parameter_overrides import TAKING_WORDS, reject_operands
+from hasim.tools.crm_resource.parameter_overrides import COMMANDS_WITH_OPERANDS, reject_operands
 from hasim.tools.crm_resource.query import list_operations, list_raw, list_resources, locate, query_xml, show_why
 from hasim.tools.crm_resource.restart import restart
 from hasim.tools.crm_resource.run_agent import CONFIGURATION, execute
@@ -147,18 +147,18 @@ TOOL = ToolSpec(
     *("crm_resource", "Asks about cluster resources and changes them.", _OPTIONS),
     unknown_form=(f"{_UNKNOWN_FORM}\nError performing operation: Error occurred", 1),
 )
-_DO = {option.name: function for option, function in COMMANDS}
+_HANDLERS = {option.name: function for option, function in COMMANDS}
 
 
 @tool_program(TOOL)
 def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line; without one, list resources."""
     parsed.given = [("node" if name == "host" else name, value) for name, value in parsed.given]
-    commands = [name for name, _ in parsed.given if name in _DO]
+    commands = [name for name, _ in parsed.given if name in _HANDLERS]
     command = commands[-1] if commands else "list"
     try:
         _reject_conflicts(parsed, command)
-        return _DO[command](Invocation(context, parsed))
+        return _HANDLERS[command](Invocation(context, parsed))
     except ToolError as error:
         return context.fail(error.lines, error.status)
     except NotConnectedError as error:
@@ -169,12 +169,12 @@ def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
     """Raise ToolError for options that exclude each other."""
     if not all(all(word.partition("=")) for word in parsed.get_all("option")):
         raise ToolError("crm_resource: Error parsing option --option", USAGE)
-    if command not in TAKING_WORDS:
+    if command not in COMMANDS_WITH_OPERANDS:
         reject_operands(parsed)
     if "expired" in parsed and command != "clear":
         raise ToolError("crm_resource: --expired requires --clear or -U", USAGE)
     described = any(name in parsed for name in CONFIGURATION)
-    if described and "resource" not in parsed and command not in TAKING_WORDS:
+    if described and "resource" not in parsed and command not in COMMANDS_WITH_OPERANDS:
         only = "--class, --agent, and --provider can only be used with --validate and --force-*"
         raise ToolError(f"crm_resource: {only}", USAGE)
 

@@ -17,7 +17,7 @@ from hasim.tools.working_set import unpack_working_set
 
 __all__ = ["restart"]
 
-_LOOK, _SLACK = 2, 5
+_POLL_INTERVAL, _SLACK = 2, 5
 """The polling interval, and the margin added to the longest stop timeout, in seconds."""
 _STOP_TIMEOUT = 20_000
 
@@ -93,10 +93,10 @@ def _predict_active(run: Invocation, node: Node | None) -> list[str]:
     decision = schedule(cib, now)
     leaves = decision.cluster.leaves()
     known = {name for leaf in leaves for name in (leaf.id, leaf.history_name) if name is not None}
-    played = simulate_transition(
+    simulation = simulate_transition(
         cib, decision.graph, known=known, now=now, feature_set=cib.root.get("crm_feature_set") or ""
     )
-    return _list_active(unpack_working_set(played.cib, now, run.dialect).resources, node)
+    return _list_active(unpack_working_set(simulation.cib, now, run.dialect).resources, node)
 
 
 def _announce(run: Invocation, doing: str, names: list[str], say: bool) -> None:
@@ -115,10 +115,10 @@ def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingS
     timeout = parse_time_limit(run) if "timeout" in run.parsed else 0
     while left:
         number = len(left)
-        for _ in range(int(timeout or _estimate_timeout(run, left)) // _LOOK):
+        for _ in range(int(timeout or _estimate_timeout(run, left)) // _POLL_INTERVAL):
             if not left:
                 break
-            run.context.wait(_LOOK)
+            run.context.wait(_POLL_INTERVAL)
             left = look(_query_active(run))
         if len(left) == number:
             break

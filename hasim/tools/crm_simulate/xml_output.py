@@ -39,10 +39,10 @@ def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, 
     return Element(name, {}, tuple(element for element in build_sections(page) if element.tag in wanted))
 
 
-def build_modifications_element(deeds: Iterable[InjectedChange]) -> Element:
+def build_modifications_element(injections: Iterable[InjectedChange]) -> Element:
     """Return the changes that were made in the CIB before scheduling."""
     attributes, elements = {}, []
-    for injection in deeds:
+    for injection in injections:
         if injection.kind in ("quorum", "watchdog"):
             attributes[injection.kind] = injection.name
         elif injection.kind == "operation":

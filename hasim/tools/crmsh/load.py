@@ -198,19 +198,19 @@ def _apply_kind(
         if xml
         else set()
     )
-    doomed = [item for item in existing if item.id not in names and item.id not in inner]
+    to_delete = [item for item in existing if item.id not in names and item.id not in inner]
     if only:
         known = {item.id for item in draft.inventory.items if item.is_node == is_node} - {item.id for item in existing}
         clash = [name for name in names if name in known]
         if clash:
             draft.messages.error(f"Elements {', '.join(clash)} already exist")
             return False
-    running = [item.id for item in doomed if not draft.can_delete(item.id)]
+    running = [item.id for item in to_delete if not draft.can_delete(item.id)]
     if running:
         draft.messages.error(f"Cannot delete running resources: {', '.join(running)}")
         return False
-    first = [item.id for item in doomed if item.element.tag in CONSTRAINT_TAGS]
-    containers = [item.id for item in doomed if item.element.tag in CONTAINER_TAGS]
+    first = [item.id for item in to_delete if item.element.tag in CONSTRAINT_TAGS]
+    containers = [item.id for item in to_delete if item.element.tag in CONTAINER_TAGS]
     if not (delete(draft, first) and delete(draft, containers)):
         return False
     present = {item.id for item in draft.inventory.items if item.is_node == is_node}
@@ -221,7 +221,7 @@ def _apply_kind(
     for incoming in elements:
         if get_object_id(incoming) in present and not _update(draft, incoming, is_node=is_node, merge=merge, xml=xml):
             return False
-    rest = [item.id for item in doomed if item.id not in (*first, *containers)]
+    rest = [item.id for item in to_delete if item.id not in (*first, *containers)]
     if not delete(draft, list(reversed(rest))):
         return False
     results = [_validate_new(draft, name, is_node=is_node) for name in names]

@@ -171,7 +171,7 @@ def is_equivalent(first: Element, other: Element) -> bool:
     if first.tag != "resource_set":
         ours.sort(key=_sort_key)
         theirs.sort(key=_sort_key)
-    return all(is_equivalent(left, yours) for left, yours in zip(ours, theirs, strict=True))
+    return all(is_equivalent(left, right) for left, right in zip(ours, theirs, strict=True))
 
 
 def _sort_key(element: Element) -> str:

@@ -27,9 +27,9 @@ def translate_change(before: Cib, after: Cib) -> Mapping[CommandLanguage, list[S
     from hasim.tools.equivalents.pcs import PcsGenerator
 
     changes = diff_configurations(before, after)
-    speakers: dict[CommandLanguage, CommandGenerator] = {
+    generators: dict[CommandLanguage, CommandGenerator] = {
         CommandLanguage.CRM: CrmGenerator(before),
         CommandLanguage.PCS: PcsGenerator(before),
         CommandLanguage.LOW_LEVEL: LowLevelGenerator(before),
     }
-    return {language: generator.generate_all(changes) for language, generator in speakers.items()}
+    return {language: generator.generate_all(changes) for language, generator in generators.items()}

@@ -103,7 +103,7 @@ def translate_runtime_command(line: str) -> Mapping[CommandLanguage, list[ShellC
     """
     form = _parse_form(line)
     for row in ROWS if form is not None else ():
-        for template in (template for spoken in row for template in spoken):
+        for template in (template for variants in row for template in variants):
             names = _match(_parse_template(template), form or ())
             if names is not None:
                 commands = zip(CommandLanguage, _fill_templates(row, names), strict=True)
@@ -113,8 +113,8 @@ def translate_runtime_command(line: str) -> Mapping[CommandLanguage, list[ShellC
 
 def _fill_templates(row: Row, names: Mapping[str, str]) -> Iterator[list[ShellCommand]]:
     """Yield the first form of each language, with the names filled in."""
-    for spoken in row:
-        lines = [[word.format(**names) for word in template.split()] for template in spoken[:1]]
+    for variants in row:
+        lines = [[word.format(**names) for word in template.split()] for template in variants[:1]]
         yield [make_command(*words) for words in lines]
 
 

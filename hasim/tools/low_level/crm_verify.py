@@ -100,16 +100,16 @@ def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
     lines, status = verify_configuration(cib, dialect)
     if status or cib.root.first("status") is None:
         return lines, status
-    twins = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
-    if twins:
+    duplicates = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
+    if duplicates:
         verdict = "Errors found during check: config not valid"
-        lines += [_format_line("is_op_dup", "error", text, dialect) for text in twins]
+        lines += [_format_line("is_op_dup", "error", text, dialect) for text in duplicates]
         return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
-    doomed = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
-    if not doomed:
+    to_delete = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
+    if not to_delete:
         return lines, status
     fencer = "pe_fence_node" if dialect.has_early_daemons else "schedule_fencing"
-    lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in doomed]
+    lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
     verdict = "Warnings found during check: config may not be valid"
     return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
 
@@ -135,10 +135,10 @@ def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
 
 
 def _report(context: ProgramContext, lines: list[str], status: int, verbosity: int) -> None:
-    findings, verdict = (lines[:-1], lines[-1:]) if status else (lines, [])
-    checker = ("element ", "Entity: ", "Relax-NG ")  # errors of the XML library are always shown
+    issues, verdict = (lines[:-1], lines[-1:]) if status else (lines, [])
+    validator = ("element ", "Entity: ", "Relax-NG ")  # errors of the XML library are always shown
     shown = [
-        line for line in findings if verbosity > 1 or line.startswith(checker) or (verbosity and "warning:" not in line)
+        line for line in issues if verbosity > 1 or line.startswith(validator) or (verbosity and "warning:" not in line)
     ]
     hint = ["-V may provide more details"] if status and not verbosity else []
     context.err("".join(line + "\n" for line in [*shown, *verdict, *hint]))

@@ -77,7 +77,7 @@ def get_fencing_history(context: ProgramContext, *, full: bool, calendar: bool =
 def format_fencing_action(action: str) -> str:
     """Return the text for a fencing action.
 
-    >>> action_text("off"), action_text("reboot")
+    >>> format_fencing_action("off"), format_fencing_action("reboot")
     ('turning off', 'reboot')
     """
     return _WORDS.get(action, action)

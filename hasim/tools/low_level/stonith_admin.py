@@ -162,7 +162,7 @@ def _query(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) ->
     return _NO_DEVICE if problem is None else 1 if problem else 0
 
 
-# -- the past -------------------------------------------------------------------------------------------------------
+# -- history -------------------------------------------------------------------------------------------------------
 
 
 def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:

@@ -12,9 +12,9 @@ from collections.abc import Iterator, Mapping
 from hasim.cib import Cib, CibError, Element
 from hasim.pacemaker.scheduler.unpack.resources import MOST_INSTANCES
 
-__all__ = ["ROLES", "Finding", "check_meta_attributes", "check_number", "is_duration"]
+__all__ = ["ROLES", "Issue", "check_meta_attributes", "check_number", "is_duration"]
 
-Finding = tuple[str, str, str]
+Issue = tuple[str, str, str]
 """The function of Pacemaker that logs it, the level, the text."""
 ROLES = ("stopped", "started", "promoted", "unpromoted", "master", "slave")
 _TIME = re.compile(r"\s*\d+\s*(us|usec|ms|msec|s|sec|m|min|h|hr)?|P.*", re.I)
@@ -29,7 +29,7 @@ def is_duration(value: str) -> bool:
     return _TIME.fullmatch(value) is not None
 
 
-def check_number(value: str) -> Iterator[Finding]:
+def check_number(value: str) -> Iterator[Issue]:
     """Yield the warnings about a string that should be a number."""
     rest = _NUMBER.sub("", value, count=1) if _NUMBER.match(value) else value
     if rest == value:
@@ -38,7 +38,7 @@ def check_number(value: str) -> Iterator[Finding]:
         yield "scan_ll", "warning", f"Characters left over after parsing '{value}': '{rest}'"
 
 
-def check_meta_attributes(cib: Cib, fencing: bool) -> Iterator[Finding]:
+def check_meta_attributes(cib: Cib, fencing: bool) -> Iterator[Issue]:
     """Check all resources in order; `fencing` is whether fencing is enabled."""
     templates = {template.id: _get_pairs(template) for template in cib.resources.all("template")}
     return _MetaValidator(templates, _get_defaults(cib), len(cib.nodes.all("node")), fencing).check_children(
@@ -68,7 +68,7 @@ class _MetaValidator:
         self.defaults = defaults
         self.nodes = nodes
 
-    def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
+    def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         """Check the resources in an element; `instance` is an instance suffix such as ``:0``."""
         for child in parent.children:
             if child.tag in _READ:
@@ -76,7 +76,7 @@ class _MetaValidator:
             elif child.tag == "bundle":
                 yield from self.check_children(child, {}, "")
 
-    def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
+    def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         template = self.templates.get(resource.get("template") or "", {})
         meta = {**self.defaults, **inherited, **template, **_get_pairs(resource)}
         meta = {name: value for name, value in meta.items() if value != "#default"}
@@ -99,7 +99,7 @@ class _MetaValidator:
                 yield from self.check_children(resource, passed, f":{number}")
 
 
-def _check_values(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Finding]:
+def _check_values(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Issue]:
     yield from _check_score(meta, "priority")
     multiple = meta.get("multiple-active")
     if multiple is not None and multiple not in ("stop_only", "block", "stop_start", "stop_unexpected"):
@@ -122,7 +122,7 @@ def _check_values(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[
         yield "get_target_role", "error", f"Ignoring 'target-role' for {id_} because '{role}' is not valid"
 
 
-def _check_score(meta: Mapping[str, str], name: str) -> Iterator[Finding]:
+def _check_score(meta: Mapping[str, str], name: str) -> Iterator[Issue]:
     value = meta.get(name)
     if value is not None and not _SCORE.fullmatch(value):
         yield from check_number(value)

@@ -32,17 +32,17 @@ _ATTRIBUTES = {
 FORCE = ", use --force to override"
 
 
-_elsewhere: ContextVar[bool] = ContextVar("elsewhere", default=False)
+_tolerant: ContextVar[bool] = ContextVar("elsewhere", default=False)
 
 
 @contextmanager
 def tolerate_unknown_agents() -> Iterator[None]:
     """Accept unknown agents and options, for replaying commands that a real cluster has accepted."""
-    token = _elsewhere.set(True)
+    token = _tolerant.set(True)
     try:
         yield
     finally:
-        _elsewhere.reset(token)
+        _tolerant.reset(token)
 
 
 def format_quoted_list(words: Collection[str], separator: str = ", ") -> str:
@@ -128,7 +128,7 @@ class Invocation:
     @property
     def is_tolerant(self) -> bool:
         """Whether `tolerate_unknown_agents` is in effect."""
-        return _elsewhere.get()
+        return _tolerant.get()
 
     def report_unknown(self, text: str) -> None:
         """Report something that the software installed here does not know, unless a real cluster has accepted it."""

@@ -1,5 +1,5 @@
 # ruff: noqa: W291
-"""Lines for crm, one a run: every level, every kind of object, every verb that works on a file, right and wrong ones.
+"""Valid and invalid crm lines for every level, object kind and command that works on a file.
 
 A line that begins with ``<`` is a dialogue instead: its pieces are typed one after the other at crm's prompt.
 What the real program does to a file and no other, or contradicts itself in, is not here but named in `NAMED`.

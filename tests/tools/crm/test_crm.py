@@ -55,7 +55,7 @@ def recorded(step: str) -> tuple[int, str, str]:
         ("node online node1", "b2-online-node1"),
     ],
 )
-def test_commands_say_what_they_said_on_the_recorded_cluster(cluster, line, step):
+def test_output_matches_recorded_cluster(cluster, line, step):
     cluster.run("node1", "crm node standby node1")  # web was on node2 when these were recorded
     cluster.settle()
     cluster.run("node1", "crm node online node1")
@@ -73,7 +73,7 @@ def test_erase_is_refused_while_resources_run(cluster):
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_erase_in_standby_says_what_it_said_on_the_recorded_cluster(cluster):
+def test_erase_in_standby_matches_recorded_cluster(cluster):
     for node in ("node1", "node2"):
         crm(cluster, f"node standby {node}")
     cluster.settle()
@@ -85,14 +85,14 @@ def test_erase_in_standby_says_what_it_said_on_the_recorded_cluster(cluster):
     )
 
 
-def test_the_older_generation_was_silent(old_cluster):
+def test_dialect_1_1_is_silent(old_cluster):
     assert crm(old_cluster, "node standby node2") == (0, "", "")
     assert crm(old_cluster, "node online node2") == (0, "", "")
     assert crm(old_cluster, "resource unmove web") == (0, "", "")
     assert crm(old_cluster, "resource clear web") == (1, "", "ERROR: resource.clear: No such command\n")
 
 
-def test_the_older_generation_let_the_tool_speak(old_cluster):
+def test_dialect_1_1_shows_crm_resource_output(old_cluster):
     status, out, err = crm(old_cluster, "resource move web node2 force")
     assert status == 0
     assert (out + err).splitlines()[0] == (
@@ -104,7 +104,7 @@ def test_the_older_generation_let_the_tool_speak(old_cluster):
     assert "location cli-prefer-web web role=Started inf: node2\n" in shown
 
 
-def test_the_older_generation_measured_timeouts_that_nobody_set(old_cluster):
+def test_dialect_1_1_checks_default_timeouts(old_cluster):
     _, out, err = crm(old_cluster, "configure primitive second ocf:heartbeat:apache")
     assert (out, err.splitlines()) == (
         "",
@@ -141,7 +141,7 @@ def test_names_may_be_shortened(cluster, old_cluster):
         "configure load update /root/no-such-file",
     ],
 )
-def test_what_fails_changes_nothing(cluster, line):
+def test_failed_command_changes_nothing(cluster, line):
     before = crm(cluster, "configure show xml")
     status, _, err = crm(cluster, line)
     assert status == 1
@@ -168,7 +168,7 @@ def test_without_a_cluster_there_is_no_configuration(cluster):
     ]
 
 
-def test_what_is_not_modelled_is_refused(cluster):
+def test_unsupported_features_are_rejected(cluster):
     status, _, err = crm(cluster, "report")
     assert status == 3
     assert "does not model" in err
@@ -194,7 +194,7 @@ def test_a_shadow_is_tried_out_and_committed(cluster):
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_an_empty_shadow_is_of_the_installed_generation(dialect):
+def test_empty_shadow_matches_dialect(dialect):
     session = Session("two-servers", dialect=dialect)
     session.settle()
     assert crm(session, "cib new bare empty")[0] == 0
@@ -203,7 +203,7 @@ def test_an_empty_shadow_is_of_the_installed_generation(dialect):
         assert shadow.root.get(name) == live.root.get(name)
 
 
-def test_a_transition_is_saved_where_shadows_are(old_cluster):
+def test_transition_is_saved_in_shadow_directory(old_cluster):
     old_cluster.run("node1", "export CIB_shadow_dir=/root")
     old_cluster.run("node1", "killall -9 httpd")
     old_cluster.settle()
@@ -211,7 +211,7 @@ def test_a_transition_is_saved_where_shadows_are(old_cluster):
     assert old_cluster.run("node1", "crm cib list").stdout.split() == ["kept"]
 
 
-def test_what_if_does_not_touch_the_cluster(cluster):
+def test_cibstatus_does_not_change_the_cluster(cluster):
     id_ = cluster.run("node1", "crm_node -l").stdout.split()[0]
     said = cluster.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
     assert said.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
@@ -236,7 +236,7 @@ def test_the_configuration_is_drawn_as_text(cluster):
     assert any(line.strip().startswith("node1 -> ") for line in lines)
 
 
-def test_a_members_own_word_beats_the_groups_unless_crm_is_told_to_override_it(cluster):
+def test_member_meta_attribute_overrides_group_unless_forced(cluster):
     for name in ("vip", "httpd"):
         crm(cluster, f"resource start {name}")
     crm(cluster, "resource stop web")
@@ -253,7 +253,7 @@ def test_a_members_own_word_beats_the_groups_unless_crm_is_told_to_override_it(c
     assert "meta target-role=Stopped" in shown
 
 
-def test_an_agent_looks_at_parameters() -> None:
+def test_ra_validate_runs_the_agent() -> None:
     """``crm ra validate`` runs the agent here; one that cannot be asked is named."""
     session = Session("two-servers")
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=3").exit == 0

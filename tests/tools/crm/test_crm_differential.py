@@ -53,13 +53,13 @@ def differences(played: Iterator[CrmComparison]) -> str:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", LINES)
-def test_lines_do_and_say_what_the_real_ones_do(name, tmp_path):
+def test_lines_match_real_crm(name, tmp_path):
     assert differences(compare_calls(CIB, together(single_calls(LINES[name])), tmp_path)) == ""
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_crm_does_and_says_what_the_real_one_does(name, tmp_path):
+def test_sequences_match_real_crm(name, tmp_path):
     calls = [CrmCall(call.arguments, call.stdin) for call in SEQUENCES[name]]
     assert differences(compare_calls(CIB, together(calls), tmp_path)) == ""
 
@@ -76,7 +76,7 @@ def verb(words: list[str]) -> str:
     return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib", "cibstatus") else words[0]
 
 
-def test_every_kind_of_command_is_played():
+def test_every_kind_of_command_is_covered():
     """The number of commands by level and verb."""
     count: Counter[str] = Counter()
     for text in LINES.values():
@@ -95,7 +95,7 @@ def test_every_kind_of_command_is_played():
 @pytest.mark.differential
 @pytest.mark.unpublished
 @pytest.mark.parametrize("seed", generate_seeds(4, first=1))
-def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
+def test_generated_commands_on_recorded_cib(seed, tmp_path):
     """A sample of the cases that ``python -m tests.tools.crm.command_fuzzer`` generates."""
     require_shared("peer")
     wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]

@@ -150,7 +150,7 @@ def made(request, tmp_path_factory):
 
 @pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
-def test_a_question_is_answered_as_the_real_one_does(line, made):
+def test_history_matches_real_crm(line, made):
     dialect, folder, home = made
     mine, theirs = ours(dialect, line, folder), real(folder, home, line.split())
     assert _simulations_apart(mine) == _simulations_apart(theirs)

@@ -15,7 +15,7 @@ CALLS = (CrmCall(("configure", "show")), CrmCall(("configure", "show", "xml")))
 
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", list_schemas())
-def test_show_says_what_the_real_one_says(schema, tmp_path):
+def test_show_matches_real_crm(schema, tmp_path):
     """Elements and attributes as the schema allows them, sparse and dense."""
     require_program("crm")
     wrong: list[CrmComparison] = []
@@ -34,7 +34,7 @@ def test_show_says_what_the_real_one_says(schema, tmp_path):
 
 
 @pytest.mark.differential
-def test_the_server_says_what_the_program_says(tmp_path):
+def test_fork_server_matches_fresh_process(tmp_path):
     """The fork server gives the same results as a freshly started crm."""
     import subprocess
 

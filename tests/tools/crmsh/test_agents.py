@@ -16,7 +16,7 @@ def test_agents_are_found_by_provider():
     assert get_agent("ocf:heartbeat:nosuch") is None
 
 
-def test_monitors_of_two_roles_have_their_own_advice():
+def test_monitor_recommendations_are_per_role():
     stateful = get_agent("ocf:pacemaker:Stateful")
     assert stateful is not None
     assert stateful.get_advised("monitor", "interval", "Unpromoted") == "11s"
@@ -26,7 +26,7 @@ def test_monitors_of_two_roles_have_their_own_advice():
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", ["ocf:heartbeat:apache", "ocf:heartbeat:IPaddr2", "ocf:pacemaker:ping"])
-def test_the_articles_agents_say_so_themselves(name):
+def test_tutorial_agents_match_real_metadata(name):
     program = require_program("crm_resource")
     done = subprocess.run([program, "--show-metadata", name], capture_output=True, text=True, check=False)
     if done.returncode:

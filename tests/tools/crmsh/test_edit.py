@@ -80,7 +80,7 @@ def test_an_id_is_used_once():
     assert said(draft) == ["ERROR: Cannot create primitive with ID 'a': Found existing primitive with same ID."]
 
 
-def test_the_older_crmsh_said_it_otherwise():
+def test_dialect_1_1_messages():
     draft = draft_of(dialect=Dialect.V1_1)
     assert not run(draft, "primitive a ocf:pacemaker:Dummy")
     assert not run(draft, "location l nosuch 100: node1")
@@ -128,7 +128,7 @@ def test_deleting_the_last_member_deletes_the_group():
     assert draft.cib.by_id("a") is None
 
 
-def test_deleting_takes_constraints_along():
+def test_delete_removes_constraints():
     draft = draft_of("colocation k inf: a b\norder o Mandatory: a b c\nlocation l a 100: node1\ntag t a b\n")
     assert delete(draft, ["a"])
     assert said(draft) == [
@@ -145,7 +145,7 @@ def test_deleting_takes_constraints_along():
     assert 'first="b" then="c"' in element(draft, "o")  # two are left: no set is needed
 
 
-def test_what_runs_is_not_deleted():
+def test_running_resource_is_not_deleted():
     draft = draft_of(is_running=lambda id_: id_ == "a")
     before = draft.cib
     assert not delete(draft, ["a"])
@@ -173,7 +173,7 @@ def test_rename_follows_into_constraints():
     assert said(draft)[1:] == ["ERROR: c: id is already in use"]
 
 
-def test_a_text_is_loaded_whole_or_not_at_all():
+def test_load_is_atomic():
     draft = draft_of()
     before = draft.cib
     assert not load(draft, "primitive e ocf:pacemaker:Dummy\nprimitive f\n")
@@ -219,7 +219,7 @@ def test_an_edit_leaves_all_other_objects_alone(path):
         ("primitive x ocf:heartbeat:NoSuch", 2, "ERROR: ocf:heartbeat:NoSuch: no such resource agent"),
     ],
 )
-def test_what_is_unwise_is_told(statement, level, expected):
+def test_bad_practice_is_reported(statement, level, expected):
     draft = draft_of()
     assert run(draft, statement)
     messages = DiagnosticList()
@@ -227,7 +227,7 @@ def test_what_is_unwise_is_told(statement, level, expected):
     assert expected in [f"{message.level}: {message.text}" for message in messages]
 
 
-def test_two_resources_do_not_share_what_must_differ():
+def test_unique_parameters_must_differ():
     draft = draft_of("primitive v1 IPaddr2 ip=10.0.0.1\n")
     assert run(draft, "primitive v2 IPaddr2 ip=10.0.0.1")
     messages = DiagnosticList()
@@ -237,7 +237,7 @@ def test_two_resources_do_not_share_what_must_differ():
     ]
 
 
-def test_a_hyphen_in_a_parameter_becomes_what_the_agent_calls_it():
+def test_hyphenated_parameter_is_normalized():
     draft = draft_of()
     assert run(draft, "primitive v IPaddr2 ip=10.0.0.1 cidr-netmask=24")
     found = draft.cib.by_id("v")
@@ -252,7 +252,7 @@ def test_edits_return_new_documents():
     assert cib.crm_config == Element("crm_config")
 
 
-def test_a_faulty_text_that_was_to_replace_all_leaves_the_nodes_only() -> None:
+def test_failed_load_replace_leaves_only_nodes() -> None:
     draft = draft_of()
     assert not load(draft, "prmitive e ocf:pacemaker:Dummy", "replace")
     assert shown(draft) == "node 1: node1\nnode 2: node2"

@@ -54,7 +54,7 @@ def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
 @pytest.mark.differential
 @pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
 @pytest.mark.parametrize(("schema", "seed"), DRAWN)
-def test_a_drawn_configuration_comes_back(schema, seed):
+def test_generated_configuration_round_trips(schema, seed):
     check(read(generate_cib(schema, seed, plain=True)))
 
 
@@ -62,7 +62,7 @@ def test_a_drawn_configuration_comes_back(schema, seed):
 @pytest.mark.unpublished
 @pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
 @pytest.mark.parametrize("first", range(4))
-def test_every_recorded_configuration_comes_back(first):
+def test_recorded_configurations_round_trip(first):
     """As XML each by one of the ways to load, in turn."""
 
     def problem(number: int, path: Path) -> str:

@@ -49,7 +49,7 @@ def test_every_configuration_is_shown_as_crmsh_shows_it():
 @pytest.mark.unpublished
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 @pytest.mark.parametrize("first", range(4))
-def test_what_is_shown_can_be_read_again(first):
+def test_shown_text_can_be_reloaded(first):
     """Reloading leaves the XML unchanged, and loading into an empty CIB gives the same text."""
     changed, different = [], []
     for name in CASES[first::4]:

@@ -125,7 +125,7 @@ def test_a_statement_describes_an_element(line, expected):
         ("node n foo", None),
     ],
 )
-def test_what_is_no_statement_is_told_with_its_place(line, message):
+def test_syntax_error_reports_position(line, message):
     if message is None:
         assert 'name="foo"' in xml(line)  # a name alone is a pair without value
         return
@@ -134,7 +134,7 @@ def test_what_is_no_statement_is_told_with_its_place(line, message):
     assert str(caught.value) == message
 
 
-def test_a_fault_knows_its_word():
+def test_syntax_error_has_token():
     line = "location l9 p1 100 node1"
     with pytest.raises(StatementSyntaxError) as caught:
         parse_line(line, ParseContext())

@@ -25,7 +25,7 @@ def test_words_are_quoted_as_in_a_posix_shell(line):
     assert [word.text for word in tokenize(line)] == expected
 
 
-def test_words_know_their_place():
+def test_tokens_have_positions():
     line = 'params configfile="/etc/x y" name=z'
     assert [line[word.start : word.end] for word in tokenize(line)] == [
         "params",

@@ -96,7 +96,7 @@ def test_failcount_matches_whole_names_and_intervals(options: str, count: int) -
     assert run(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
 
 
-def test_missing_attribute_in_the_words_of_each_generation() -> None:
+def test_missing_attribute_message_per_dialect() -> None:
     text = "Error performing operation: No such device or address\n"
     assert run("crm_attribute -n nix", tutorial_cib(), Dialect.V1_1).err == text
     assert run("crm_attribute -n nix", tutorial_cib()).err == f"crm_attribute: {text}"

@@ -96,7 +96,7 @@ def test_xpath_selects_in_document_order(expression: str, ids: list[str]) -> Non
 
 
 @pytest.mark.parametrize("expression", ["//b[", "//", "b[@x=']", "nosuch()", ""])
-def test_what_is_no_xpath_is_an_error(expression: str) -> None:
+def test_invalid_xpath_is_an_error(expression: str) -> None:
     with pytest.raises(XPathError):
         select(TREE, expression)
 

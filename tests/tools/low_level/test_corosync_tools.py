@@ -46,32 +46,32 @@ def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
     assert answer.exit == 2
 
 
-def test_quorumtool_in_the_old_generation_writes_the_ring_in_decimal() -> None:
+def test_quorumtool_prints_decimal_ring_id_in_dialect_1_1() -> None:
     assert re.search(r"^Ring ID: +3232235721/\d+$", say(servers(Dialect.V1_1), "corosync-quorumtool").stdout, re.M)
 
 
-def test_the_members_alone() -> None:
+def test_quorumtool_lists_members() -> None:
     assert say(servers(), "corosync-quorumtool -l").stdout == (
         "\nMembership information\n----------------------\n    Nodeid      Votes Name\n"
         "3232235721          1 node1 (local)\n3232235722          1 node2\n"
     )
 
 
-def test_without_corosync_the_tools_say_so() -> None:
+def test_tools_report_missing_corosync() -> None:
     world = after(servers(), kill_daemon("node1", "corosync"))
     assert say(world, "corosync-quorumtool -s").exit == 1
     assert say(world, "corosync-cfgtool -s").stderr == "Could not initialize corosync configuration API error 2\n"
     assert say(world, "corosync-cmapctl").stderr == "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n"
 
 
-def test_cfgtool_of_the_old_generation() -> None:
+def test_cfgtool_in_dialect_1_1() -> None:
     assert say(servers(Dialect.V1_1), "corosync-cfgtool -s").stdout == (
         "Printing ring status.\nLocal node ID 3232235721\nRING ID 0\n"
         "\tid\t= 192.168.0.201\n\tstatus\t= ring 0 active with no faults\n"
     )
 
 
-def test_a_ring_without_knet_tells_of_each_node_too() -> None:
+def test_cfgtool_lists_nodes_without_knet() -> None:
     """As Corosync 3.1.7 does it: "addr" is the last other node's, and ``-n`` leaves out who does not answer."""
     head = "Local node ID 3232235721, transport udp\n"
     link = "LINK ID 0 \n\taddr\t= 192.168.0.202\n"
@@ -148,7 +148,7 @@ quorum {
 """
 
 
-def test_knet_tells_of_each_peer() -> None:
+def test_cfgtool_lists_knet_peers() -> None:
     stage = MutableCluster(servers())
     for node in stage.nodes:
         run_line(stage, node, "systemctl stop corosync")

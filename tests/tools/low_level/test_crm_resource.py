@@ -124,14 +124,14 @@ WARNING = (
 )
 
 
-def test_forced_move_warns_on_the_stream_of_its_generation() -> None:
+def test_forced_move_warning_stream_per_dialect() -> None:
     """1.1 writes the warning to standard error, later releases to standard output."""
     old = run("crm_resource -M -r web -N node2 -f", tutorial_cib(), Dialect.V1_1)
     new = run("crm_resource -M -r web -N node2 -f", tutorial_cib())
     assert (old.out, old.err, new.out, new.err) == ("", WARNING, WARNING, "")
 
 
-def test_promoted_role_is_called_as_in_the_generation() -> None:
+def test_promoted_role_name_per_dialect() -> None:
     roles = {}
     for dialect in Dialect:
         after = run("crm_resource -B -r web -N node2 --promoted", tutorial_cib(), dialect).cib
@@ -164,7 +164,7 @@ def test_old_cleanup_counts_the_greeting_of_the_controller() -> None:
     )
 
 
-def test_refresh_asks_for_every_resource_and_tells_each_reply() -> None:
+def test_refresh_covers_all_resources_and_prints_each_reply() -> None:
     ran = run("crm_resource -R -r web -N node1", FakeLiveCluster(tutorial_cib()))
     replies = "Waiting for 2 replies from the controller\n... got reply\n... got reply (done)\n"
     assert ran.out == f"Cleaned up vip on node1\nCleaned up httpd on node1\n{replies}"

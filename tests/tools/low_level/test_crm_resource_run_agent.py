@@ -41,7 +41,7 @@ LINES = (
 
 
 @pytest.mark.differential
-def test_an_agent_says_what_the_real_one_says(tmp_path: Path) -> None:
+def test_agent_output_matches_real_tool(tmp_path: Path) -> None:
     """The real Dummy keeps its state in a file of the test, and leaves nothing behind."""
     text = CIB.format(folder=tmp_path)
     (tmp_path / "cib.xml").write_text(text, encoding="utf-8")
@@ -61,7 +61,7 @@ def test_an_agent_says_what_the_real_one_says(tmp_path: Path) -> None:
         assert (line, ours.exit, ours.stdout, ours.stderr) == (line, done.returncode, done.stdout, done.stderr)
 
 
-def test_the_cluster_finds_what_was_done_behind_its_back() -> None:
+def test_cluster_detects_manual_actions() -> None:
     session = Session("tutorial")
     assert session.run("node1", "crm_resource --force-stop -r httpd").exit == 0
     assert session.run("node1", "crm_resource --force-check -r httpd").exit == 7
@@ -70,14 +70,14 @@ def test_the_cluster_finds_what_was_done_behind_its_back() -> None:
     assert session.run("node1", "crm_resource --force-check -r httpd").exit == 0
 
 
-def test_what_is_active_elsewhere_is_started_by_hand_all_the_same() -> None:
+def test_force_start_ignores_active_instance_elsewhere() -> None:
     session = Session("tutorial")
     said = session.run("node2", "crm_resource --force-start -r httpd").stdout
     assert said == "Operation force-start for httpd (ocf:heartbeat:apache) returned 0 (ok)\n"
     assert session.world.machines["node2"].processes.find_by_name("httpd")
 
 
-def test_1_1_has_its_own_words() -> None:
+def test_dialect_1_1_messages() -> None:
     session = Session("tutorial", dialect="1.1")
     result = session.run("node2", "crm_resource --force-check -r httpd")
     assert result.stdout == "Operation monitor for httpd (ocf:heartbeat:apache) returned: 'not running' (7)\n"
@@ -85,6 +85,6 @@ def test_1_1_has_its_own_words() -> None:
 
 
 @pytest.mark.parametrize("line", ["--validate -r httpd", "--show-metadata ocf:heartbeat:apache"])
-def test_what_is_not_modelled_is_refused_by_name(line: str) -> None:
+def test_unsupported_features_are_rejected_by_name(line: str) -> None:
     result = Session("tutorial").run("node1", f"crm_resource {line}")
     assert (result.exit, "ocf:heartbeat:apache" in result.stderr) == (3, True)

@@ -71,17 +71,17 @@ CASES = {
 @pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
 @pytest.mark.parametrize("arguments", [("-p",), ("-V", "-p"), ("-VV", "-p")])
-def test_it_says_what_the_real_one_says(name, arguments):
+def test_output_matches_real_crm_verify(name, arguments):
     program = require_program("crm_verify")
     done = subprocess.run([program, *arguments], input=CASES[name], capture_output=True, text=True, check=False)
     assert run(CASES[name], *arguments) == (done.returncode, done.stdout, done.stderr)
 
 
-def test_what_is_valid_is_passed_in_silence():
+def test_valid_configuration_prints_nothing():
     assert run(CASES["valid"], "-L") == (0, "", "")
 
 
-def test_what_is_no_configuration_is_not_checked():
+def test_non_cib_input_is_rejected():
     status, _, err = run(CASES["valid"], "-X", "<foo/>")
     assert status == 76
     assert err.startswith("crm_verify: This tool can only check complete configurations")

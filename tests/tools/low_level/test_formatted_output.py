@@ -56,13 +56,13 @@ def documents(session: Session, *lines: str) -> list[str]:
 
 @pytest.mark.differential
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (cluster, FENCING)])
-def test_a_document_is_as_the_schema_has_it(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
+def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
     """crmadmin -N is exempt, because the real tool violates the schema too."""
     found = faults(documents(make(), *lines))
     assert [(line, fault) for line, fault in zip(lines, found, strict=True) if fault] == []
 
 
-def test_the_past_of_fencing() -> None:
+def test_fencing_history_xml() -> None:
     session = cluster()
     session.run("node1", "stonith_admin -B node2")
     past, last, devices = documents(session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L")
@@ -72,7 +72,7 @@ def test_the_past_of_fencing() -> None:
     assert '<item name="device">apc</item>' in devices
 
 
-def test_what_daemons_say() -> None:
+def test_daemon_queries_xml() -> None:
     session = Session("tutorial", start="2026-11-23T02:00:00+00:00")
     dc, state, launcher = documents(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
     assert '<dc node_name="node1"/>' in dc

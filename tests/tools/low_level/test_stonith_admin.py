@@ -19,7 +19,7 @@ def test_devices() -> None:
     assert session.run("node1", "stonith_admin -Q nope").exit == 105
 
 
-def test_the_past() -> None:
+def test_fencing_history() -> None:
     session = cluster()
     assert session.run("node1", "stonith_admin -H '*'").stdout == "0 events found\n"
     assert session.run("node1", "stonith_admin -h node2").stdout == "Node node2 has never been fenced\n"
@@ -68,7 +68,7 @@ def test_crm_mon_shows_what_is_pending_and_with_m_what_was_done() -> None:
     assert "@node1 successful at 2026-11-23 02:00:" in done
 
 
-def test_failures_and_a_persons_word() -> None:
+def test_failures_and_manual_confirmation() -> None:
     session = cluster()
     session.fault("host-down", host="192.168.0.250")
     session.fault("power-off", node="node2")
@@ -105,7 +105,7 @@ def test_crm_node_fence() -> None:
     assert "reboot of node2 successful" in session.run("node1", "stonith_admin -H node2").stdout
 
 
-def test_the_old_form() -> None:
+def test_legacy_format() -> None:
     session = cluster("1.1")
     session.fault("power-off", node="node2")
     session.settle()

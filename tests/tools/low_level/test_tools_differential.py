@@ -46,18 +46,18 @@ def play(sequence: list[str], tmp_path: Path) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("sequence", SEQUENCES)
-def test_a_sequence_is_the_same(sequence: str, tmp_path: Path) -> None:
+def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
     play(sequence.split("; "), tmp_path)
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("seed", generate_seeds(DRAWN))
-def test_a_drawn_sequence_is_the_same(seed: int, tmp_path: Path) -> None:
+def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES` sets the number of sequences."""
     play(draw(seed), tmp_path)
 
 
-def test_how_many(capsys: pytest.CaptureFixture[str]) -> None:
+def test_sequence_coverage(capsys: pytest.CaptureFixture[str]) -> None:
     """At least 200 sequences, and each tool has some; the numbers are printed."""
     drawn = [draw(seed) for seed in generate_seeds(DRAWN)]
     listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]

@@ -53,7 +53,7 @@ def test_the_cluster_stops_and_starts_everywhere(tutorial: Session) -> None:
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_resources_are_listed_in_every_generation(dialect: str) -> None:
+def test_resources_are_listed_in_every_dialect(dialect: str) -> None:
     status, text = run(Session("tutorial", dialect=dialect), "pcs resource")
     assert (status, "Started node1" in text, "clone_ping" in text) == (0, True, True)
 
@@ -80,18 +80,18 @@ def test_a_cluster_is_set_up_from_nothing(tutorial: Session) -> None:
     assert "* Online: [ node1 node2 ]" in text
 
 
-def test_what_runs_is_stopped_before_it_is_deleted(tutorial: Session) -> None:
+def test_running_resource_is_stopped_before_deletion(tutorial: Session) -> None:
     run(tutorial, "pcs resource create d ocf:pacemaker:Dummy --wait")
     assert run(tutorial, "pcs resource delete d") == (0, "Attempting to stop: d... Stopped\n")
 
 
-def test_a_file_of_the_node_is_a_place_to_prepare_changes(tutorial: Session) -> None:
+def test_changes_can_be_staged_in_a_cib_file(tutorial: Session) -> None:
     lines = ["pcs cluster cib x.xml", "pcs -f x.xml resource disable web", "pcs cluster cib-push x.xml --config"]
     assert [run(tutorial, line)[0] for line in lines] == [0, 0, 0]
     assert "web (disabled)" in run(tutorial, "pcs resource")[1]
 
 
-def test_what_is_not_modelled_is_refused_by_name(tutorial: Session) -> None:
+def test_unsupported_features_are_rejected_by_name(tutorial: Session) -> None:
     assert run(tutorial, "pcs quorum device status") == (3, "hasim does not model pcs quorum device status\n")
     assert run(tutorial, "pcs booth")[0] == 3
 
@@ -108,7 +108,7 @@ def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> Non
     assert "move <resource id> [<node>]" in get_help_at("pcs resource move", 17, scene)
 
 
-def test_what_else_is_affected_keeps_a_resource_from_being_stopped_safely(tutorial: Session) -> None:
+def test_safe_disable_fails_if_other_resources_are_affected(tutorial: Session) -> None:
     for name in ("a", "b"):
         run(tutorial, f"pcs resource create {name} ocf:pacemaker:Dummy --wait")
     run(tutorial, "pcs constraint order a then b")
@@ -122,7 +122,7 @@ def test_what_else_is_affected_keeps_a_resource_from_being_stopped_safely(tutori
     assert run(tutorial, "pcs resource safe-disable b") == (0, "")
 
 
-def test_resources_go_where_they_would_rather_be(tutorial: Session) -> None:
+def test_relocate_moves_to_preferred_nodes(tutorial: Session) -> None:
     for line in ("pcs resource defaults update resource-stickiness=50", "pcs constraint location web prefers node2=10"):
         assert run(tutorial, line)[0] == 0
     assert "httpd prefers node2=INFINITY" in run(tutorial, "pcs resource relocate dry-run")[1]
@@ -132,7 +132,7 @@ def test_resources_go_where_they_would_rather_be(tutorial: Session) -> None:
     assert "pcs-relocate" not in run(tutorial, "cibadmin -Q -o constraints")[1]
 
 
-def test_a_node_leaves_and_comes_back() -> None:
+def test_node_remove_and_add() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     refusal = "hasim does not model pcs cluster node remove while Corosync runs (on node1, node2, node3)"
     assert refusal in run(session, "pcs cluster node remove node3")[1]
@@ -157,7 +157,7 @@ def test_corosync_options_are_changed_on_all_nodes(tutorial: Session) -> None:
     assert run(tutorial, "pcs status nodes both")[0] == 1
 
 
-def test_a_second_link_comes_and_goes() -> None:
+def test_link_add_and_remove() -> None:
     session = Session("two-servers")
     for line in ("pcs cluster destroy --all", "pcs cluster setup lab node1 node2"):
         assert run(session, line)[0] == 0

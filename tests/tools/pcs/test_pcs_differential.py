@@ -39,13 +39,13 @@ def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_every_verb_does_and_says_the_same(real: RealPcs, name: str) -> None:
+def test_commands_match_real_pcs(real: RealPcs, name: str) -> None:
     same(real, [line for line in SEQUENCES[name].split("\n") if line])
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SECTIONS)
-def test_verbs_used_less_do_and_say_the_same(real: RealPcs, name: str) -> None:
+def test_uncommon_commands_match_real_pcs(real: RealPcs, name: str) -> None:
     same(real, [line for line in SECTIONS[name].split("\n") if line], STARTED)
 
 
@@ -67,7 +67,7 @@ def test_older_schemas_have_older_names_of_roles(real: RealPcs) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("seed", generate_seeds(120))
-def test_drawn_commands_do_and_say_the_same(real: RealPcs, seed: int) -> None:
+def test_generated_commands_match_real_pcs(real: RealPcs, seed: int) -> None:
     same(real, generate_sequence(seed), STARTED)
 
 

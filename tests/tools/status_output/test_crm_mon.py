@@ -77,13 +77,13 @@ def test_empty_resource_list_in_both_forms() -> None:
     assert "Active Resources:\n  * No active resources\n" in run("crm_mon -1", cib).out
 
 
-def test_only_a_live_cluster_tells_of_its_launcher() -> None:
+def test_only_a_live_cluster_shows_pacemakerd_status() -> None:
     first = "Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)"
     assert run("crm_mon -1", FakeLiveCluster(tutorial_cib())).out.splitlines()[0] == first
     assert run("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
 
 
-def test_a_web_page_begins_with_the_launcher_too() -> None:
+def test_html_begins_with_pacemakerd_status() -> None:
     """On a live cluster; the pages of other generations are not known."""
     page = run("crm_mon --output-as=html --html-title=Mine", FakeLiveCluster(tutorial_cib())).out
     first = "<li>Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)</li>"
@@ -93,7 +93,7 @@ def test_a_web_page_begins_with_the_launcher_too() -> None:
         run("crm_mon --output-as=html", tutorial_cib(), Dialect.V3_0)
 
 
-def test_a_web_page_for_a_file_is_renewed_by_the_browser() -> None:
+def test_html_file_has_refresh_header() -> None:
     ran = run("crm_mon -h page.html -i 1min", tutorial_cib())
     assert (ran.out, ran.status) == ("", 0)
     assert run("crm_mon -w", FakeLiveCluster(tutorial_cib())).out.startswith(
@@ -196,14 +196,14 @@ def test_options_as_in_the_real_program(options: str, healthy: bool, tmp_path: P
     compare_with_real(f"crm_mon {options}", file, cib_changes=False)
 
 
-def test_since_2_1_6_the_launcher_stands_beside_the_stack() -> None:
+def test_pacemakerd_status_follows_stack_since_2_1_6() -> None:
     lines = run("crm_mon -1", FakeLiveCluster(tutorial_cib()), Dialect.V3_0).out.splitlines()
     assert lines[:2] == ["Cluster Summary:", "  * Stack: corosync (Pacemaker is running)"]
     assert "  * Last updated: Sun May  3 09:37:11 2020 on node1" in lines
 
 
 @pytest.mark.parametrize("line", ["crm_mon -W", "crm_mon -d"])
-def test_what_is_not_modelled_is_refused(line: str) -> None:
+def test_unsupported_features_are_rejected(line: str) -> None:
     with pytest.raises(Unsupported):
         run(line, tutorial_cib())
 

@@ -66,7 +66,7 @@ def test_the_whole_report() -> None:
     assert simulate("-x", CASE, "-S") == REPORT
 
 
-def test_without_a_wish_only_the_status_is_shown() -> None:
+def test_default_output_is_status_only() -> None:
     assert simulate("-x", CASE) == f"{DATE}\n{STATUS}"
 
 
@@ -83,7 +83,7 @@ def test_a_set_time_goes_before_the_recorded_one() -> None:
     assert simulate("-x", CASE, "-t", "2005-020").splitlines()[0] == "Setting effective cluster time: 2005-020"
 
 
-def test_a_failure_on_the_way_is_pretended(tmp_path: Path) -> None:
+def test_injected_operation_failure(tmp_path: Path) -> None:
     report = simulate("-x", CASE, "-S", "-F", "a_start_0@n1=1", "-O", str(tmp_path / "out.xml"))
     assert "  * Resource action: a               start on n1\nPretending action 3 failed with rc=1\n" in report
     assert "  * Injecting attribute fail-count-a#start_0=INFINITY into /node_state '1'\n" in report
@@ -99,7 +99,7 @@ def test_in_place_writes_the_input_file(tmp_path: Path) -> None:
     assert [entry.get("operation") for entry in entries] == ["start"]
 
 
-def test_graph_and_picture_are_saved(tmp_path: Path) -> None:
+def test_graph_and_dot_files_are_saved(tmp_path: Path) -> None:
     simulate("-x", CASE, "-R", "-G", str(tmp_path / "g.xml"), "-D", str(tmp_path / "g.dot"))
     assert (tmp_path / "g.dot").read_text(encoding="utf-8") == (
         ' digraph "g" {\n'
@@ -127,7 +127,7 @@ def test_graph_and_picture_are_saved(tmp_path: Path) -> None:
         (["-x", CASE, "-d", "nope"], "crm_simulate: Unknown node: nope\n", 105),
     ],
 )
-def test_what_is_wrong_is_said(arguments: list[str], message: str, exit: int) -> None:
+def test_errors_are_reported(arguments: list[str], message: str, exit: int) -> None:
     run = run_simulated(["crm_simulate", *arguments])
     assert (run.stderr, run.exit) == (message, exit)
 
@@ -163,7 +163,7 @@ def test_the_decisions_of_a_real_cluster(case: Path) -> None:
     assert [" ".join(line.split()) for line in found if line.startswith(words)] == expected
 
 
-def test_profiling_tells_how_long_each_file_took(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_profile_reports_time_per_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     for name in ("b.xml", "a.xml"):
         (tmp_path / name).write_text(Path(CASE).read_text(encoding="utf-8"), encoding="utf-8")
     (tmp_path / "bundle.xml").write_text(

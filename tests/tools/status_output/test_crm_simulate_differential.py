@@ -99,7 +99,7 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
 @pytest.mark.differential
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("change", CHANGES)
-def test_a_situation_is_the_same(change: str, mode: str, tmp_path: Path) -> None:
+def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> None:
     line = f"crm_simulate -x cib.xml {mode} {change}"
     done, ours = on_file(line, cib(), tmp_path)
     assert ours.run(line).status == done.returncode
@@ -132,7 +132,7 @@ ONLY_SCORES = ("-s", "-U", "-d")
 
 @pytest.mark.differential
 @pytest.mark.parametrize("change", [each for each in CHANGES if each not in ONLY_SCORES])
-def test_a_document_is_the_same(change: str, tmp_path: Path) -> None:
+def test_xml_output_matches_real_tool(change: str, tmp_path: Path) -> None:
     theirs, mine = both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
     assert mine == theirs
 
@@ -146,7 +146,7 @@ CASES = (
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
-def test_the_document_of_a_case_is_the_same(name: str, tmp_path: Path) -> None:
+def test_regression_case_xml_matches_real_tool(name: str, tmp_path: Path) -> None:
     text = require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
     theirs, mine = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
     assert mine == theirs
@@ -164,7 +164,7 @@ AMOUNTS = ("capacity", "utilization")
 
 @pytest.mark.differential
 @pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
-def test_scores_are_told_of_the_same(options: str, tmp_path: Path) -> None:
+def test_scores_cover_the_same_resources_and_nodes(options: str, tmp_path: Path) -> None:
     theirs, mine = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
     assert (mine[0], told(mine[1])) == (theirs[0], told(theirs[1]))
 
@@ -183,7 +183,7 @@ def test_quorum_has_its_effect_though_2_1_5_forgets_it() -> None:
     assert 'have-quorum="false"' in ours.files.read(f"{HOME}/out.xml")
 
 
-def test_output_goes_where_it_is_sent() -> None:
+def test_output_redirection() -> None:
     ours = SimulatedTools()
     said = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
     assert (said.status, said.out) == (0, "")

@@ -25,10 +25,10 @@ def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
         return False
     draft = shell.require_draft()
     group, before, neighbour = _find_group_position(draft, group_id, action, resource, place)
-    presenter = shell.make_formatter(draft)
-    item = presenter.inventory.find(group_id)
+    formatter = shell.make_formatter(draft)
+    item = formatter.inventory.find(group_id)
     assert item is not None
-    words = [word.text for word in tokenize(presenter.format_object(item, broken=False))]
+    words = [word.text for word in tokenize(formatter.format_object(item, broken=False))]
     if action == "remove":
         words.remove(resource)
     else:

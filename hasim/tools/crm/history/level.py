@@ -29,7 +29,7 @@ def _print(shell: CrmShell, lines: list[LogLine]) -> None:
     shell.console.page(report.format_lines(line for line in lines if report.is_in_span(line)))
 
 
-# -- what to look at -----------------------------------------------------------------------------------------------
+# -- settings ------------------------------------------------------------------------------------------------------
 
 
 @LEVEL.command("source", "[src]")
@@ -103,7 +103,7 @@ def exclude(shell: CrmShell, arguments: list[str]) -> bool:
     return True
 
 
-# -- what there is -------------------------------------------------------------------------------------------------
+# -- reports -------------------------------------------------------------------------------------------------------
 
 
 @LEVEL.command("info")

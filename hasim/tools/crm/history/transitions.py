@@ -188,7 +188,7 @@ def _show_log(shell: CrmShell, transition: LoggedTransition, *, full_log: bool =
     return True
 
 
-# -- the configuration and the status then -------------------------------------------------------------------------
+# -- scheduler inputs ----------------------------------------------------------------------------------------------
 
 
 def _read_cib_at(shell: CrmShell, word: str) -> Cib | None:

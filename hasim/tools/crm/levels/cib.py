@@ -17,7 +17,7 @@ from hasim.tools.shadow_cib import get_shadow_path, list_shadow_names
 
 LEVEL = CommandLevel("cib", "shadow configurations: try out first, commit later")
 
-_BAD = re.compile(r"['`/#*?$\[\];]")
+_INVALID_CHARACTERS = re.compile(r"['`/#*?$\[\];]")
 _RESERVED = ("@tmp@", "live")
 _OPTIONS = ("force", "--force", "withstatus", "empty")
 _FORCE = "  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n"
@@ -25,7 +25,7 @@ _FORCE = "  To prevent accidental destruction of the cluster, the --force flag i
 
 def _validate_name(shell: CrmShell, name: str) -> str:
     """Return `name` if it is a valid file name, else raise CommandError."""
-    if _BAD.search(name):
+    if _INVALID_CHARACTERS.search(name):
         shell.console.error(f"{name}: bad filename")
         raise CommandError(f"Bad filename: {name}")
     return name

@@ -32,7 +32,7 @@ _TRUE, _FALSE = ("yes", "true", "on", "1"), ("no", "false", "off", "0")
 
 def _get_scratch_status(shell: CrmShell) -> ScratchStatus:
     """Return the scratch status, loading it on first use. An unmodified copy of the live CIB is reloaded."""
-    state = shell.what_if
+    state = shell.scratch_status
     if not state.origin:
         state.origin = f"shadow:{shell.shadow}" if shell.shadow else "live"
     if state.cib is None or (state.origin == "live" and not state.changes):
@@ -62,7 +62,7 @@ def load(shell: CrmShell, arguments: list[str]) -> bool:
     if cib is None or cib.root.first("status") is None:
         shell.console.error("the cib contains no status")
         return False
-    shell.what_if = ScratchStatus(arguments[0], cib)
+    shell.scratch_status = ScratchStatus(arguments[0], cib)
     return True
 
 
@@ -89,7 +89,7 @@ def save(shell: CrmShell, arguments: list[str]) -> bool:
 @LEVEL.command("origin")
 def show_origin(shell: CrmShell, arguments: list[str]) -> None:
     """tell where the status came from"""
-    state = shell.what_if
+    state = shell.scratch_status
     shell.console.out(state.origin + (" (modified)" if state.changes else ""))
 
 
@@ -99,7 +99,7 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
     if arguments and arguments[0] != "changed":
         raise CommandError(f"Expected 'changed', got '{arguments[0]}'")
     if arguments:
-        for name, description in shell.what_if.changes.items():
+        for name, description in shell.scratch_status.changes.items():
             shell.console.out(f"{name} {description}")
         return True
     cib = _get_scratch_status(shell).cib

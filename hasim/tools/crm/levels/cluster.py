@@ -11,7 +11,7 @@ from hasim.tools.crm.shell import CrmShell
 LEVEL = CommandLevel("cluster", "the cluster's services on the nodes")
 
 _DONE = {"start": "started", "stop": "stopped", "enable": "enabled", "disable": "disabled", "restart": "restarted"}
-_WAYS = {
+_UNSUPPORTED_COMMANDS = {
     "join": "join this node to a cluster",
     "copy": "copy a file to other nodes",
     "diff": "compare a file between nodes",
@@ -113,7 +113,7 @@ def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Serve as a placeholder for unsupported commands; never called."""
 
 
-for _action, _help in _WAYS.items():
+for _action, _help in _UNSUPPORTED_COMMANDS.items():
     _usage = "new_name" if _action == "rename" else _USAGES.get(_action, "[args ...]")
     _aliases = (_action.replace("_", "-"),) if _action.startswith("geo") else ()
     LEVEL.command(_action, _usage, aliases=_aliases, help=_help, modelled=False)(_do_nothing)

@@ -47,11 +47,11 @@ def _print_node(shell: CrmShell, element: Element, offline: bool) -> None:
 
 def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
     """Select the reachable nodes among those named (default: this one). Raises CommandError for an unknown name."""
-    everyone = "--all" in arguments
+    all_nodes = "--all" in arguments
     names = [argument for argument in arguments if argument != "--all"]
-    if everyone and names:
+    if all_nodes and names:
         raise CommandError("Should either use --all or specific node(s)")
-    if not everyone and not names:
+    if not all_nodes and not names:
         return [shell.context.node or "localhost"]
     known = _list_members(shell)
     if not known:
@@ -59,7 +59,7 @@ def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
     for name in names:
         if name not in known:
             raise CommandError(f'Node "{name}" is not a cluster node')
-    chosen = known if everyone else names
+    chosen = known if all_nodes else names
     for name in chosen:  # as in crm, which removes from the list while iterating over it
         problem = _check_reachable(shell, name)
         if problem:

@@ -84,7 +84,8 @@ def show_info(shell: CrmShell, arguments: list[str]) -> bool:
 def _describe_agent(metadata: AgentMetadata) -> str:
     lines = [f"{metadata.name.split(':')[-1]} ({metadata.name})", "", "Parameters (*: required):", ""]
     lines += [
-        f"{parameter.name}{'*' if parameter.required else ''}{'  no two resources may have the same' if parameter.unique else ''}"
+        f"{parameter.name}{'*' if parameter.required else ''}"
+        f"{'  no two resources may have the same' if parameter.unique else ''}"
         for parameter in metadata.parameters.values()
     ]
     lines += ["", "Operations' defaults (advisory minimum):", ""]

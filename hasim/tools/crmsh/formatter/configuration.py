@@ -38,7 +38,7 @@ class ConfigFormatter:
         self.inventory = ObjectIndex(normalize_element(configuration))
         self.schema = schema
         self.messages = DiagnosticList()
-        self.around = ParseContext(
+        self.parse_context = ParseContext(
             schema=schema,
             messages=self.messages,
             node_names=self.inventory.node_names,
@@ -70,7 +70,7 @@ class ConfigFormatter:
         return "xml " + (" \\\n" if broken else " ").join(lines)
 
     def _make_context(self) -> FormatContext:
-        return FormatContext(self.around.referenced, len(self.inventory.node_names), self.hidden)
+        return FormatContext(self.parse_context.referenced, len(self.inventory.node_names), self.hidden)
 
     def _get_element(self, id_: str) -> Element | None:
         item = self.inventory.find_resource(id_)
@@ -89,7 +89,7 @@ class ConfigFormatter:
         lines = split_logical_lines(text)
         comments = tuple(Element(COMMENT_TAG, {}, (), line) for line in lines if line.startswith("#"))
         try:
-            read = parse_line(lines[-1], self.around)
+            read = parse_line(lines[-1], self.parse_context)
         except StatementSyntaxError as fault:
             self.messages.error(str(fault))
             return None
@@ -97,7 +97,7 @@ class ConfigFormatter:
             read = read.children[0]
         if not read.id and item.kind.default_id:
             read = read.with_attributes({"id": item.kind.default_id})
-        named = resolve_set_ids(assign_ids(read, self._find_id_source(item), set()), self.around)
+        named = resolve_set_ids(assign_ids(read, self._find_id_source(item), set()), self.parse_context)
         read, _ = resolve_members(named, self._get_element)
         return read.with_children((*comments, *read.children))
 

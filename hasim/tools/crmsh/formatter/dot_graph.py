@@ -17,7 +17,7 @@ from hasim.tools.crmsh.object_kinds import CHILD_TAGS, CLONE_TAGS
 
 _FALSE = ("no", "false", "off", "0")
 _ALWAYS = {"fontname": "Helvetica", "fontsize": "11"}
-_LOOKS: dict[str, dict[str, str]] = {
+_STYLES: dict[str, dict[str, str]] = {
     "node": {"style": "bold", "shape": "box", "color": "#7ac142"},
     "primitive": {"fillcolor": "#e4e5e6", "color": "#b9b9b9", "shape": "box", "style": "rounded,filled"},
     "rsc_template": {"fillcolor": "#ffd457", "color": "#b9b9b9", "shape": "box", "style": "rounded,filled,dashed"},
@@ -123,7 +123,7 @@ class _GraphBuilder:
             keyword = item.kind.keyword
             if keyword == "node":
                 uname = item.element.get("uname") or item.id
-                self.drawing.add_node(uname, {"label": uname, **_ALWAYS, **_LOOKS["node"]}, top=True)
+                self.drawing.add_node(uname, {"label": uname, **_ALWAYS, **_STYLES["node"]}, top=True)
             elif (
                 keyword == "primitive" and (item.parent is None or item.parent.kind.keyword != "group")
             ) or keyword == "rsc_template":
@@ -148,22 +148,22 @@ class _GraphBuilder:
         agent = self.format_agent(item.element)
         class_, type_ = agent.get("class"), agent.get("type")
         bottom = type_ if class_ in ("ocf", "stonith") else f"{class_}:{type_}"
-        looks = {"label": f"{_add_label(item)}\\n{bottom}", **_ALWAYS, **_LOOKS[item.kind.keyword]}
-        looks |= _ALWAYS | _LOOKS.get(f"class:{class_}", {})
+        looks = {"label": f"{_add_label(item)}\\n{bottom}", **_ALWAYS, **_STYLES[item.kind.keyword]}
+        looks |= _ALWAYS | _STYLES.get(f"class:{class_}", {})
         if item.parent is not None and item.parent.element.tag in CLONE_TAGS:
-            looks |= _ALWAYS | _LOOKS[item.parent.kind.keyword]
+            looks |= _ALWAYS | _STYLES[item.parent.kind.keyword]
         drawing.add_node(item.id, looks, unranked=class_ == "stonith")
         if item.element.get("template") and item.kind.keyword == "primitive":
-            drawing.add_edge([item.element.get("template"), item.id], _LOOKS["template:edge"])
+            drawing.add_edge([item.element.get("template"), item.id], _STYLES["template:edge"])
 
     def add_group(self, item: CibObject) -> None:
         members = self.inventory.list_children(item)
         box, _ = self.drawing.add_subgraph([member.id for member in members], f"cluster_{item.id}")
         if members:
             self.drawing.ranks.setdefault(_format_name(members[0].id), 0)
-        box.graph = {"label": _add_label(item), **_ALWAYS, **_LOOKS["group"]}
+        box.graph = {"label": _add_label(item), **_ALWAYS, **_STYLES["group"]}
         if item.parent is not None and item.parent.element.tag in CLONE_TAGS:
-            box.graph |= _ALWAYS | _LOOKS[item.parent.kind.keyword]
+            box.graph |= _ALWAYS | _STYLES[item.parent.kind.keyword]
         for member in members:
             self.add_primitive(box, member)
 
@@ -181,7 +181,7 @@ class _GraphBuilder:
         resource = element.get("rsc")
         if node is None or resource is None:
             return
-        looks = self.drawing.add_edge([node, self.find_first_primitive(resource)], _LOOKS["location"])
+        looks = self.drawing.add_edge([node, self.find_first_primitive(resource)], _STYLES["location"])
         _add_score(looks, scored)
 
     def add_order(self, element: Element) -> None:
@@ -196,7 +196,7 @@ class _GraphBuilder:
                 members = [member.id for member in resource_set.all("resource_ref")]
                 box, looks = self.drawing.add_subgraph(members, f"cluster{resource_set.id}")
                 looks |= {"style": "invis", "constraint": "false"}
-                box.graph = {**_ALWAYS, **_LOOKS["optional_set"]}
+                box.graph = {**_ALWAYS, **_STYLES["optional_set"]}
 
     def add_order_edge(self, element: Element, names: list[str]) -> None:
         box = re.match(r"\[(.*)\]", names[0])
@@ -204,7 +204,7 @@ class _GraphBuilder:
         looks = self.drawing.add_edge([self.find_last_primitive(plain[0]), self.find_first_primitive(plain[1])])
         _add_score(looks, element)
         if box is not None:
-            looks |= _LOOKS["optional_set"]
+            looks |= _STYLES["optional_set"]
             looks["ltail"] = _format_name(box[1])
 
     def find_first_primitive(self, resource: str) -> str:
@@ -257,6 +257,6 @@ def _list_set_edges(sets: Sequence[Element]) -> list[list[str]]:
 
 def render_dot(inventory: ObjectIndex) -> str:
     """Render a configuration as DOT text. Raises MissingTemplateError."""
-    draftsman = _GraphBuilder(inventory)
-    draftsman.build()
-    return "\n".join(draftsman.drawing.to_lines()) + "\n"
+    builder = _GraphBuilder(inventory)
+    builder.build()
+    return "\n".join(builder.drawing.to_lines()) + "\n"

@@ -66,7 +66,7 @@ def _parse_with_roles(cursor: TokenCursor, tag: str) -> Element:
 def parse_role(cursor: TokenCursor) -> Element:
     """``role ID {RIGHT SPEC...}...``."""
     attributes = {"id": cursor.take_identifier()}
-    permissions = cursor.around.schema.acl_permissions
+    permissions = cursor.context.schema.acl_permissions
     if permissions:
         attributes |= cursor.take_description()
     children: list[Element] = []

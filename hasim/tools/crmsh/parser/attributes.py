@@ -20,7 +20,7 @@ _NAME = re.compile(r"([^:=]+)")
 def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
     """Return an nvpair; the name of a role is converted to that of the schema."""
     if name in ("role", "target-role"):
-        value = cursor.around.normalize_role(value)
+        value = cursor.context.normalize_role(value)
     return Element("nvpair", {"name": name, "value": value})
 
 
@@ -55,7 +55,7 @@ def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collecti
     attributes: dict[str, str] = {}
     spec = cursor.take_id_spec()
     if spec is not None and spec[0] == "id-ref":
-        return Element(tag, {"id-ref": cursor.around.resolve(word, tag, spec[1])})
+        return Element(tag, {"id-ref": cursor.context.resolve(word, tag, spec[1])})
     if spec is not None:
         attributes["id"] = spec[1]
     score = cursor.accept(SCORE)

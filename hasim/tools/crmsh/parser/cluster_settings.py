@@ -53,8 +53,8 @@ def _parse_settings(cursor: TokenCursor, tag: str) -> Element:
     if id_ is not None:
         attributes["id"] = id_
     elif spec is not None:
-        attributes[spec[0]] = cursor.around.resolve(tag, tag, spec[1]) if spec[0] == "id-ref" else spec[1]
-    strict = cursor.around.strict
+        attributes[spec[0]] = cursor.context.resolve(tag, tag, spec[1]) if spec[0] == "id-ref" else spec[1]
+    strict = cursor.context.strict
     listed = [
         *parse_rules(cursor),
         *(parse_pairs(cursor, (), names=False, empty=False) if strict else parse_pairs(cursor)),
@@ -77,7 +77,7 @@ def parse_fencing_topology(cursor: TokenCursor) -> Element:
             levels.append((target, cursor.take()))
     if levels and levels[0][0] is None:
         plain = [devices for _, devices in levels]
-        levels = [({"target": name}, devices) for name in cursor.around.node_names for devices in plain]
+        levels = [({"target": name}, devices) for name in cursor.context.node_names for devices in plain]
     return Element("fencing-topology", {}, tuple(_parse_levels(levels)))
 
 
@@ -117,7 +117,7 @@ def parse_raw_xml(cursor: TokenCursor) -> Element:
     try:
         element = parse_xml(text)
     except CibError as error:
-        cursor.around.messages.error(f"Cannot parse XML data: {text}")
+        cursor.context.messages.error(f"Cannot parse XML data: {text}")
         raise cursor.make_error(str(error)) from None
     if element.tag == "meta_attributes":
         return Element(_get_keyword(cursor, element), {}, (element,))
@@ -127,9 +127,9 @@ def parse_raw_xml(cursor: TokenCursor) -> Element:
 
 
 def _get_keyword(cursor: TokenCursor, element: Element) -> str:
-    known = cursor.around.tag_of(element.id)
+    known = cursor.context.tag_of(element.id)
     if known in DEFAULTS_TAGS:
         return known
     names = {pair.get("name") for pair in element.all("nvpair")}
     about_operations = any(descendant.tag == "op_expression" for descendant in element.walk())
-    return "op_defaults" if about_operations or names <= set(cursor.around.schema.op_attributes) else "rsc_defaults"
+    return "op_defaults" if about_operations or names <= set(cursor.context.schema.op_attributes) else "rsc_defaults"

@@ -30,14 +30,14 @@ def parse_location(cursor: TokenCursor) -> Element:
     else:
         attributes["rsc"] = cursor.take_resource()
     while match := cursor.accept(_ATTRIBUTE):
-        attributes[match[1]] = cursor.around.normalize_role(match[2]) if match[1] == "role" else match[2]
+        attributes[match[1]] = cursor.context.normalize_role(match[2]) if match[1] == "role" else match[2]
     score = cursor.accept(SCORE)
     if score is not None:
         attributes |= parse_score(score[1])
         attributes["node"] = cursor.take_identifier()
         role = cursor.accept(ROLE)
         if role is not None:
-            attributes["role"] = cursor.around.normalize_role(role[1])
+            attributes["role"] = cursor.context.normalize_role(role[1])
         return Element("rsc_location", attributes, tuple(children))
     rules = parse_rules(cursor)
     if not rules:
@@ -108,8 +108,8 @@ def _parse_member(cursor: TokenCursor, name: str, suffix: str) -> dict[str, str]
     if not typed:
         return {name: resource}
     if suffix == "role":
-        typed = cursor.around.normalize_role(typed)
-    schema = cursor.around.schema
+        typed = cursor.context.normalize_role(typed)
+    schema = cursor.context.schema
     for candidate in schema.actions if suffix == "action" else schema.roles:
         if candidate.lower() == typed.lower():
             return {name: resource, f"{name}-{suffix}": candidate}

@@ -94,10 +94,10 @@ class ParseContext:
 class TokenCursor:
     """Reads the words of one statement from left to right, and raises StatementSyntaxError at an unexpected one."""
 
-    def __init__(self, words: Sequence[Token], surroundings: ParseContext) -> None:
+    def __init__(self, words: Sequence[Token], parse_context: ParseContext) -> None:
         self.words = list(words)
         self.position = 0
-        self.around = surroundings
+        self.context = parse_context
 
     @property
     def next(self) -> str | None:

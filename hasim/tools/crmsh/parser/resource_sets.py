@@ -109,9 +109,9 @@ class _ResourceSetParser:
         self.members.append(Element("resource_ref", {"id": resource}))
 
     def validate_suffix(self, typed: str, text: str) -> str:
-        schema = self.cursor.around.schema
+        schema = self.cursor.context.schema
         if self.suffix == "role":
-            typed = self.cursor.around.normalize_role(typed)
+            typed = self.cursor.context.normalize_role(typed)
         for candidate in schema.actions if self.suffix == "action" else schema.roles:
             if candidate.lower() == typed.lower():
                 return candidate

@@ -53,13 +53,13 @@ def _parse_agent(cursor: TokenCursor) -> dict[str, str]:
     if len(parts) == 2:
         parts.insert(1, _choose_provider(parts[1]) if parts[0] == "ocf" else "")
     if len(parts) != 3 or not parts[2]:
-        cursor.around.messages.error(f"bad resource type specification {spec}")
+        cursor.context.messages.error(f"bad resource type specification {spec}")
         raise cursor.make_error("Unknown resource type")
     if parts[0] == "ocf" and not parts[1]:
-        cursor.around.messages.error(f"provider could not be determined for {spec}")
+        cursor.context.messages.error(f"provider could not be determined for {spec}")
         raise cursor.make_error("Unknown resource type")
     if parts[0] != "ocf" and parts[1]:
-        cursor.around.messages.warning(f"ra class {parts[0]} does not support providers")
+        cursor.context.messages.warning(f"ra class {parts[0]} does not support providers")
     cursor.take()
     return {name: value for name, value in zip(("class", "provider", "type"), parts, strict=True) if value}
 
@@ -90,7 +90,7 @@ def _parse_operations(cursor: TokenCursor) -> Element:
         if spec is None:
             raise cursor.make_error("Expected $id-ref=<id> or $id=<id>")
         name, value = spec
-        attributes[name] = cursor.around.resolve("operations", "operations", value) if name == "id-ref" else value
+        attributes[name] = cursor.context.resolve("operations", "operations", value) if name == "id-ref" else value
     operations: list[Element] = []
     while cursor.accept_word("op"):
         operations.append(_parse_operation(cursor))
@@ -105,7 +105,7 @@ def _parse_operation(cursor: TokenCursor) -> Element:
     parameters: list[Element] = []
     for pair in listed:
         name = pair.get("name") or ""
-        if name.lower() not in cursor.around.schema.op_attributes:
+        if name.lower() not in cursor.context.schema.op_attributes:
             parameters.append(pair)
         elif parameters:
             raise cursor.make_error(f"Attribute order error: {name} must appear before any instance attribute")
@@ -199,7 +199,7 @@ def parse_monitor(cursor: TokenCursor) -> Element:
     attributes = {"name": "monitor"}
     resource, role = parse_value_and_suffix(cursor)
     if role:
-        known = {candidate.lower(): candidate for candidate in cursor.around.schema.roles}
+        known = {candidate.lower(): candidate for candidate in cursor.context.schema.roles}
         if role.lower() not in known and not role.isdigit():
             raise cursor.make_error(f"Invalid role '{role}' for resource '{resource}'")
         attributes["instance" if role.isdigit() else "role"] = known.get(role.lower(), role)

@@ -31,10 +31,10 @@ def _parse_rule(cursor: TokenCursor) -> Element:
     spec = cursor.take_id_spec()
     if spec is not None:
         name, value = spec
-        attributes[name] = cursor.around.resolve("rule", "rule", value) if name == "id-ref" else value
+        attributes[name] = cursor.context.resolve("rule", "rule", value) if name == "id-ref" else value
     role = cursor.accept(ROLE)
     if role is not None:
-        attributes["role"] = cursor.around.normalize_role(role[1])
+        attributes["role"] = cursor.context.normalize_role(role[1])
     if spec is not None and spec[0] == "id-ref":
         return Element("rule", attributes)
     score = cursor.accept(SCORE)
@@ -63,7 +63,7 @@ def _parse_expression(cursor: TokenCursor) -> Element:
     if unary is not None:
         return Element("expression", {"operation": unary[0], "attribute": cursor.take_identifier()})
     attribute = cursor.take_identifier()
-    pattern = f"(({'|'.join(cursor.around.schema.expression_types)}):)?({'|'.join(BINARY_OPERATIONS)})"
+    pattern = f"(({'|'.join(cursor.context.schema.expression_types)}):)?({'|'.join(BINARY_OPERATIONS)})"
     match = cursor.expect(re.compile(pattern, re.I), f"Expected {pattern}")
     attributes = {"operation": match[3], "attribute": attribute}
     if match[2]:

@@ -26,11 +26,11 @@ def parse_score(score: str) -> dict[str, str]:
 def parse_order_kind(cursor: TokenCursor, score: str) -> dict[str, str]:
     """Parse the kind or score of an order constraint. A score becomes a kind, except in dialect 1.1."""
     number = _parse_number(score)
-    if number is not None and cursor.around.dialect.has_crmsh_2:
+    if number is not None and cursor.context.dialect.has_crmsh_2:
         return {"score": number}
     if number is not None:
         return {"kind": "Optional" if number == "0" else "Mandatory"}
-    for kind in cursor.around.schema.kinds:
+    for kind in cursor.context.schema.kinds:
         if kind.lower() == score.lower():
             return {"kind": kind}
     raise cursor.make_error(f"Invalid kind: {score}")

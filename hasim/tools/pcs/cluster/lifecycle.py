@@ -123,12 +123,12 @@ def _stop_here(run: Invocation, service: str) -> None:
 
 
 def _stop_nodes(run: Invocation, nodes: list[str]) -> None:
-    everyone = list_corosync_nodes(run)
-    unknown = sorted(set(nodes) - set(everyone))
+    all_nodes = list_corosync_nodes(run)
+    unknown = sorted(set(nodes) - set(all_nodes))
     if unknown:
         listed = "', '".join(unknown)
         raise PcsError(f"nodes '{listed}' do not appear to exist in configuration")
-    if not run.force and set(nodes) < set(everyone):
+    if not run.force and set(nodes) < set(all_nodes):
         _check_quorum(run, nodes, "Stopping the node(s) will cause a loss of the quorum")
     for service in ("pacemaker", "corosync"):
         failed: list[str] = []

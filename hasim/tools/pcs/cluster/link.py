@@ -24,7 +24,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-_MOST = 8
+_MAX_LINKS = 8
 
 
 def _parse_arguments(words: list[str]) -> tuple[dict[str, str], dict[str, str]]:
@@ -48,17 +48,17 @@ def add(run: Invocation, words: list[str]) -> None:
     used = list_used_links(tree)
     if get_transport(tree) != "knet":
         run.error(f"Cluster is using {get_transport(tree)} transport which does not support adding links")
-    elif len(used) >= _MOST:
+    elif len(used) >= _MAX_LINKS:
         run.error(
-            f"Cannot add 1 link, there would be {_MOST + 1} links defined which is more than allowed number of "
-            f"{_MOST} links"
+            f"Cannot add 1 link, there would be {_MAX_LINKS + 1} links defined which is more than allowed number of "
+            f"{_MAX_LINKS} links"
         )
     else:
         _check_new(run, tree, addresses, options, used)
     run.raise_if_failed()
     require_stopped(run, "cluster link add", [get_node_name(node_section) for node_section in list_node_sections(tree)])
     number = options.get("linknumber") or next(
-        str(candidate) for candidate in range(_MOST) if str(candidate) not in used
+        str(candidate) for candidate in range(_MAX_LINKS) if str(candidate) not in used
     )
     changed = _set_addresses(tree, number, addresses)
     if set(options) - {"linknumber"}:
@@ -102,9 +102,9 @@ def _check_addresses(run: Invocation, new: Mapping[str, str], names: set[str], t
             f"{'are' if plural else 'is'} already used by existing "
             f"nodes; please, use other address{'es' * plural}"
         )
-    doubled = [address for address, count in Counter(new.values()).items() if count > 1 and address]
-    if doubled:
-        run.error(f"Node addresses must be unique, duplicate addresses: {format_quoted_list(doubled)}")
+    duplicated = [address for address, count in Counter(new.values()).items() if count > 1 and address]
+    if duplicated:
+        run.error(f"Node addresses must be unique, duplicate addresses: {format_quoted_list(duplicated)}")
 
 
 def _update_nodes(tree: ConfSection, change: Mapping[str, Mapping[str, str]]) -> ConfSection:
@@ -159,12 +159,12 @@ def remove(run: Invocation, words: list[str]) -> None:
     tree = read_conf(run)
     used = set(list_used_links(tree))
     removed, left, unknown = set(words) & used, used - set(words), set(words) - used
-    doubled = {word for word in words if words.count(word) > 1}
+    duplicated = {word for word in words if words.count(word) > 1}
     if get_transport(tree) != "knet":
         run.error(f"Cluster is using {get_transport(tree)} transport which does not support removing links")
         run.raise_if_failed()
-    if doubled:
-        run.error(f"Link numbers must be unique, duplicate link numbers: {format_quoted_list(doubled)}")
+    if duplicated:
+        run.error(f"Link numbers must be unique, duplicate link numbers: {format_quoted_list(duplicated)}")
     if not left:
         run.error(
             f"Cannot remove {len(removed)} link{'s' * (len(removed) != 1)}, "

@@ -53,15 +53,15 @@ def add(run: Invocation, words: list[str]) -> None:
         addresses = [name]
     _check_new(run, tree, name, addresses)
     run.raise_if_failed()
-    everyone = [get_node_name(node_section) for node_section in list_node_sections(tree)]
-    require_stopped(run, "cluster node add", everyone)
+    all_nodes = [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    require_stopped(run, "cluster node add", all_nodes)
     _prepare(run, name)
     changed = _add_node_section(tree, name, addresses)
     if "--enable" in run.options:
         run.err(f"Enabling cluster on hosts: '{name}'...")
         run_on_node(run, name, "systemctl", "enable", "corosync", "pacemaker")
         run.err(f"{name}: Cluster enabled")
-    push(run, changed, nodes=[*everyone, name])
+    push(run, changed, nodes=[*all_nodes, name])
     if "--start" in run.options:
         run.err(f"Starting cluster on hosts: '{name}'...")
         start_nodes(run, [name])
@@ -127,14 +127,14 @@ def remove(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
-    everyone = [get_node_name(node_section) for node_section in list_node_sections(tree)]
-    for name in sorted(set(words) - set(everyone)):
+    all_nodes = [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    for name in sorted(set(words) - set(all_nodes)):
         run.error(f"Node '{name}' does not appear to exist in configuration")
-    staying = [node_section for node_section in everyone if node_section not in words]
+    staying = [node_section for node_section in all_nodes if node_section not in words]
     if not staying:
         run.error("No nodes would be left in the cluster")
     run.raise_if_failed()
-    require_stopped(run, "cluster node remove", everyone)
+    require_stopped(run, "cluster node remove", all_nodes)
     listed = format_quoted_list(words)
     run.err(f"Destroying cluster on hosts: {listed}...")
     for name in sorted(set(words)):

@@ -110,9 +110,9 @@ def _parse_spec(run: Invocation, name: str, words: list[str]) -> ClusterSpec:
         else:
             raise PcsUsageError("Hostname with address, such as 'addr=', must be preceded by a host name")
     names = [node_name for node_name, _ in nodes]
-    doubled = sorted({node_name for node_name in names if names.count(node_name) > 1})
-    if doubled:
-        raise PcsUsageError(f"Node name '{doubled[0]}' defined multiple times")
+    duplicated = sorted({node_name for node_name in names if names.count(node_name) > 1})
+    if duplicated:
+        raise PcsUsageError(f"Node name '{duplicated[0]}' defined multiple times")
     for index, (node_name, addresses) in enumerate(nodes):
         if not addresses:
             run.err(f"No addresses specified for host '{node_name}', using '{node_name}'")

@@ -42,7 +42,7 @@ Options = dict[str, str]
 class _BundleOptions:
     """The options that a command gives for a bundle, by section.
 
-    `ports` and `storage` are mappings to add, `gone_ports` and `gone_storage` the ids of mappings to remove.
+    `ports` and `storage` are mappings to add, `removed_ports` and `removed_storage` the ids of mappings to remove.
     """
 
     container: Options = field(default_factory=dict)
@@ -50,8 +50,8 @@ class _BundleOptions:
     meta: Options = field(default_factory=dict)
     ports: list[Options] = field(default_factory=list)
     storage: list[Options] = field(default_factory=list)
-    gone_ports: list[str] = field(default_factory=list)
-    gone_storage: list[str] = field(default_factory=list)
+    removed_ports: list[str] = field(default_factory=list)
+    removed_storage: list[str] = field(default_factory=list)
 
 
 def _group_arguments(words: list[str]) -> dict[str, list[list[str]]]:
@@ -120,9 +120,9 @@ def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
 
 def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> Element:
     """Return the bundle with the wanted network options and mappings."""
-    used -= {*wanted.gone_ports, *wanted.gone_storage}
+    used -= {*wanted.removed_ports, *wanted.removed_storage}
     network = bundle.first("network") or Element("network")
-    ports = [mapping for mapping in network.all("port-mapping") if mapping.id not in wanted.gone_ports]
+    ports = [mapping for mapping in network.all("port-mapping") if mapping.id not in wanted.removed_ports]
     for options in wanted.ports:
         number = options.get("port") or options.get("range", "")
         wish = sanitize_id(f"{bundle.id}-port-map-{number}")
@@ -131,7 +131,7 @@ def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> E
     network = network.with_attributes(_to_attribute_changes(wanted.network)).with_children((*others, *ports))
     bundle = _replace_part(bundle, network)
     storage = bundle.first("storage") or Element("storage")
-    kept = [mapping for mapping in storage.children if mapping.id not in wanted.gone_storage]
+    kept = [mapping for mapping in storage.children if mapping.id not in wanted.removed_storage]
     for options in wanted.storage:
         kept.append(_build_mapping("storage-mapping", options, f"{bundle.id}-storage-map", used))
     return _replace_part(bundle, storage.with_children(kept))
@@ -229,18 +229,23 @@ def update(run: Invocation, words: list[str]) -> None:
     if not words:
         raise PcsUsageError
     groups = _group_arguments(words[1:])
-    ports, gone_ports = _parse_map_changes(groups.pop("port-map", []), "port-map")
-    storage, gone_storage = _parse_map_changes(groups.pop("storage-map", []), "storage-map")
+    ports, removed_ports = _parse_map_changes(groups.pop("port-map", []), "port-map")
+    storage, removed_storage = _parse_map_changes(groups.pop("storage-map", []), "storage-map")
     wanted = _parse_options(groups)
-    wanted.ports, wanted.gone_ports, wanted.storage, wanted.gone_storage = ports, gone_ports, storage, gone_storage
+    wanted.ports, wanted.removed_ports, wanted.storage, wanted.removed_storage = (
+        ports,
+        removed_ports,
+        storage,
+        removed_storage,
+    )
     bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
     if wanted.container:
         check_container_change(run, bundle, wanted.container)
     check_network(run, wanted.network, bundle)
     _check_maps(run, wanted, set(used))
     for tag, label, ids in (
-        ("port-mapping", "port-map", gone_ports),
-        ("storage-mapping", "storage-map", gone_storage),
+        ("port-mapping", "port-map", removed_ports),
+        ("storage-mapping", "storage-map", removed_storage),
     ):
         for id in ids:
             _check_mapping(run, bundle, tag, label, id)

@@ -93,9 +93,9 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
     if not ids:
         run.error(f"Cannot modify group '{group.id}', no resources to add or remove specified")
     inside = [member.id for member in list_members(group)]
-    doubled = sorted({id for id in ids if ids.count(id) > 1})
-    if doubled:
-        run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(doubled)}")
+    duplicated = sorted({id for id in ids if ids.count(id) > 1})
+    if duplicated:
+        run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(duplicated)}")
     if neighbour:
         if neighbour not in inside:
             run.error(f"There is no resource '{neighbour}' in the group '{group.id}', cannot add resources next to it")

@@ -139,14 +139,14 @@ def _check_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
     for operation in operations:
         interval = operation.get("interval", get_default_interval(operation["name"]))
         seen.setdefault(operation["name"], {}).setdefault(read_duration(interval), []).append(interval)
-    doubled = [
+    duplicated = [
         f"{name} with intervals {', '.join(intervals)}"
         for name in sorted(seen)
         for intervals in sorted(seen[name].values())
         if len(intervals) > 1
     ]
-    if doubled:
-        lines = "\n".join(doubled)
+    if duplicated:
+        lines = "\n".join(duplicated)
         run.error(f"multiple specification of the same operation with the same interval:\n{lines}")
 
 

@@ -27,10 +27,10 @@ def format_config(run: Invocation, *, stonith: bool) -> list[str]:
     )
 
 
-def _format_selection(chosen: ResourceSelection, is_told: Callable[[Element], bool]) -> list[str]:
-    """Return the lines for those of the chosen resources for which `is_told` is true."""
+def _format_selection(chosen: ResourceSelection, is_included: Callable[[Element], bool]) -> list[str]:
+    """Return the lines for those of the chosen resources for which `is_included` is true."""
     everything = (*chosen.primitives, *chosen.groups, *chosen.clones, *chosen.bundles)
-    return [line for resources in everything if is_told(resources) for line in format_resource(resources)]
+    return [line for resources in everything if is_included(resources) for line in format_resource(resources)]
 
 
 def _select_all(cib: Cib, stonith: bool) -> ResourceSelection:

@@ -27,7 +27,7 @@ def show(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     run.out(f"Cluster Name: {_format_name(run)}")
     show_configured_nodes(run)
-    load_corosync_conf(run)  # raises Failure if the file that --corosync_conf names is missing
+    load_corosync_conf(run)  # raises PcsError if the file that --corosync_conf names is missing
     run.out("")
     cib = run.cib
     lines = ["Resources:", *indent_lines(format_config(run, stonith=False)), "", "Stonith Devices:"]

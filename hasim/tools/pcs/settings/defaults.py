@@ -31,15 +31,15 @@ _PATHS = (
     ("stonith defaults", "rsc_defaults"),
     ("stonith op defaults", "op_defaults"),
 )
-Deed = Callable[[Invocation, list[str], str], None]
+Handler = Callable[[Invocation, list[str], str], None]
 
 
 def _register_for_all_kinds(
     name: str, arguments: str, options: str, *, default: bool = False
-) -> Callable[[Deed], Deed]:
+) -> Callable[[Handler], Handler]:
     """Decorator: register a function as a command for each kind of defaults; its third argument is the section."""
 
-    def register(handler: Deed) -> Deed:
+    def register(handler: Handler) -> Handler:
         for path, section in _PATHS:
 
             def run_it(run: Invocation, words: list[str], section: str = section) -> None:

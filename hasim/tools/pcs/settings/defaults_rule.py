@@ -114,9 +114,9 @@ def _iter_pair_errors(part: RuleNode, kind: str) -> Iterator[str]:
     if unknown:
         yield format_invalid_options(unknown, _LIMITS, kind)
     names = [name for name, _ in part.pairs]
-    doubled = {name for name in names if names.count(name) > 1}
-    if doubled:
-        yield f"Duplicate options in a single (sub)expression: {format_quoted_list(doubled)}"
+    duplicated = {name for name in names if names.count(name) > 1}
+    if duplicated:
+        yield f"Duplicate options in a single (sub)expression: {format_quoted_list(duplicated)}"
 
 
 def _format_hint(limits: tuple[int, int] | None) -> str:

@@ -39,11 +39,11 @@ def clear_maintenance(run: Invocation, words: list[str]) -> None:
 
 def _switch(run: Invocation, words: list[str], name: str, value: str) -> None:
     """Set or delete a node attribute for the nodes that the words and options name."""
-    everyone = "--all" in run.options
-    if words and everyone:
+    all_nodes = "--all" in run.options
+    if words and all_nodes:
         raise PcsUsageError("Cannot specify both --all and a list of nodes.")
     cib = run.cib
-    if everyone:
+    if all_nodes:
         chosen = [entry.get("uname") or "" for entry in cib.nodes.all("node")]
     elif words:
         chosen = list(dict.fromkeys(words))

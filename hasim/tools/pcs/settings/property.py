@@ -76,9 +76,9 @@ def unset_properties(run: Invocation, words: list[str]) -> None:
     """Take cluster properties away."""
     if not words:
         raise PcsUsageError
-    doubled = [name for name, count in Counter(words).items() if count > 1]
-    if doubled and not run.force:
-        raise PcsUsageError(f"duplicate argument{'s' * (len(doubled) > 1)}: {format_quoted_list(doubled)}")
+    duplicated = [name for name, count in Counter(words).items() if count > 1]
+    if duplicated and not run.force:
+        raise PcsUsageError(f"duplicate argument{'s' * (len(duplicated) > 1)}: {format_quoted_list(duplicated)}")
     change_properties(run, dict.fromkeys(words, ""))
 
 

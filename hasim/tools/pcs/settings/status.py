@@ -14,7 +14,7 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.working_set import unpack_working_set
 
-_LOOK_AT_MOVES = (
+_MOVE_WARNING = (
     "Run 'pcs constraint location' or 'pcs resource clear <resource id>' to view or remove the constraints, "
     "respectively"
 )
@@ -89,7 +89,7 @@ def _collect_warnings(run: Invocation) -> list[str]:
         warnings += [
             "Following resources have been moved and their move constraints are still in place: "
             + format_quoted_list(moved - {""}),
-            _LOOK_AT_MOVES,
+            _MOVE_WARNING,
         ]
     return warnings
 

@@ -51,9 +51,9 @@ def _check_members(run: Invocation, cib: Cib, members: list[str]) -> None:
 
 
 def _check_duplicates(run: Invocation, members: list[str], verb: str) -> None:
-    doubled = {member for member in members if members.count(member) > 1}
-    if doubled:
-        run.error(f"Ids to {verb} must be unique, duplicate ids: {format_quoted_list(doubled)}")
+    duplicated = {member for member in members if members.count(member) > 1}
+    if duplicated:
+        run.error(f"Ids to {verb} must be unique, duplicate ids: {format_quoted_list(duplicated)}")
 
 
 @command("tag config", "[<tag id>...]", options="-f", default_of="tag")
