@@ -8,8 +8,11 @@ import sys
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
-ABOVE = {"host.py", "__main__.py", "grader.py", "submissions.py"}
-"""The modules that may access the host, and the layers above the session."""
+HOST_MODULES = {
+    *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
+    *("course/notebooks.py", "course/spaced_repetition.py", "export/templating.py", "i18n/catalog.py"),
+}
+"""The modules that may access the host, outside `UPPER_LAYERS`."""
 UPPER_LAYERS = {"cli", "lab", "plotting", "views"}
 FORBIDDEN_MODULES = frozenset(
     {
@@ -32,8 +35,7 @@ def list_isolated_modules() -> list[Path]:
     """Return every module at or below the session."""
     modules = sorted(PACKAGE.rglob("*.py"))
     inside = [(path, path.relative_to(PACKAGE)) for path in modules]
-    inside.remove((PACKAGE / "i18n" / "catalog.py", Path("i18n/catalog.py")))  # It accesses only hasim's own catalogs.
-    return [path for path, name in inside if name.name not in ABOVE and name.parts[0] not in UPPER_LAYERS]
+    return [path for path, name in inside if name.as_posix() not in HOST_MODULES and name.parts[0] not in UPPER_LAYERS]
 
 
 def find_host_access(path: Path) -> list[str]:
