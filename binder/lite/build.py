@@ -62,8 +62,8 @@ Packages = dict[str, dict[str, Any]]
 def main(argv: list[str] | None = None) -> int:
     """Build the site. Raise CalledProcessError if a step fails."""
     parser = argparse.ArgumentParser(description="Build the JupyterLite site.")
-    parser.add_argument("out", type=Path, help="the folder of the site; it is made anew")
-    parser.add_argument("--work", type=Path, help="a folder to keep what is fetched in")
+    parser.add_argument("out", type=Path, help="the output directory, which is replaced")
+    parser.add_argument("--work", type=Path, help="a directory for cached downloads")
     options = parser.parse_args(argv)
     if shutil.which("npm") is None:
         parser.error("npm is needed: it brings the Python interpreter for the browser")

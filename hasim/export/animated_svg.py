@@ -26,7 +26,7 @@ MAX_COLUMNS: Final = 4
 NETWORK_LINES: Final = 2
 """The number of text lines for the connectivity of more than two nodes."""
 MOVE_SECONDS, HOLD_SECONDS = 0.7, 3.0
-"""The seconds that a move takes, and for which the last frame stays before the film starts again."""
+"""The duration of a move, and of the pause before the animation repeats."""
 FONTS: Final = "system-ui,'DejaVu Sans','Noto Sans JP','Noto Sans CJK JP',sans-serif"
 RESOURCE_COLORS: Final = {"running": LIGHT.ok, "pending": LIGHT.warning, "stopped": LIGHT.muted}
 NODE_COLORS: Final = {

@@ -90,25 +90,25 @@ def _render_plot(incident: RecordedIncident, lang: str) -> str:
 
 def build_timeline(incident: RecordedIncident) -> Timeline:
     """Return the fail counts and thresholds in the scheduler inputs, in seconds since the first one."""
-    begin = incident.transitions[0].now
-    views = [(float(each.now - begin), build_cluster_view(each.cib)) for each in incident.transitions]
+    start = incident.transitions[0].now
+    views = [(float(item.now - start), build_cluster_view(item.cib)) for item in incident.transitions]
     previous: dict[tuple[str, str], int] = {}
     changes = []
     for time, view in views:
-        counts = {(node, each.id): count for each in view.resources for node, count in each.fail_counts.items()}
+        counts = {(node, item.id): count for item in view.resources for node, count in item.fail_counts.items()}
         for key in previous | counts:
             if counts.get(key, 0) != previous.get(key, 0):
                 # A CIB does not record why a count changed.
                 changes.append(FailCountChange(time, *key, counts.get(key, 0), "synchronized" if time else "initial"))
         previous = counts
     thresholds = find_intervals(
-        (time, {each.id: each.threshold for each in view.resources if each.threshold}) for time, view in views
+        (time, {item.id: item.threshold for item in view.resources if item.threshold}) for time, view in views
     )
     return Timeline(
         start=0,
         end=views[-1][0],
         nodes=tuple(dict.fromkeys(node.name for _, view in views for node in view.nodes)),
-        primitives=tuple(dict.fromkeys(each.id for _, view in views for each in view.resources)),
+        primitives=tuple(dict.fromkeys(item.id for _, view in views for item in view.resources)),
         fail_counts=tuple(changes),
         thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
     )

@@ -20,8 +20,8 @@ def plot_availability(
 
     Parameters
     ----------
-    source : sequence of (str, Estimate)
-        Results of `hasim.analysis.availability.estimate_availability`, each with a label such as the value of a varied setting.
+    source : sequence of (str, AvailabilityEstimate)
+        Results of `hasim.analysis.availability.estimate_availability`, each with a label such as a setting's value.
     ax : matplotlib.axes.Axes, optional
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, default "en"
@@ -31,6 +31,14 @@ def plot_availability(
     -------
     matplotlib.axes.Axes
         Its label is the alternative text. Very wide intervals run off the axis; the tick labels give their bounds.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> from hasim.analysis.availability import estimate_availability
+    >>> estimate = estimate_availability(Session("tutorial"), years=2)
+    >>> len(plot_availability([("tutorial", estimate)]).get_yticks())
+    1
     """
     lang = lang or "en"
     ax = create_axes(suggest_size(source)) if ax is None else check_axes(ax)

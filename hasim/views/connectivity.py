@@ -1,4 +1,4 @@
-"""Which machines hear each other: the sides into which a network has fallen, and the paths that are cut within one."""
+"""Group nodes into network partitions and find the cut links within them."""
 
 from __future__ import annotations
 
@@ -9,32 +9,29 @@ from hasim.views.cluster import ClusterView
 
 
 def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
-    """The machines in groups that hear each other, if only through others of the group.
-
-    `cut` are the pairs between which nothing passes. Neighbours in a group hear each other wherever that is possible.
-    """
-    left, found = list(names), []
-    while left:
-        side = [left.pop(0)]
-        for one in side:  # which grows meanwhile
-            side += [other for other in left if frozenset((one, other)) not in cut]
-            left = [other for other in left if other not in side]
-        found.append(_order_by_links(sorted(side, key=names.index), cut))
-    return found
+    """Return the connected components, given the `cut` pairs. Adjacent names are directly linked where possible."""
+    remaining, partitions = list(names), []
+    while remaining:
+        partition = [remaining.pop(0)]
+        for member in partition:  # the list grows during the loop
+            partition += [other for other in remaining if frozenset((member, other)) not in cut]
+            remaining = [other for other in remaining if other not in partition]
+        partitions.append(_order_by_links(sorted(partition, key=names.index), cut))
+    return partitions
 
 
-def _order_by_links(side: list[str], cut: Collection[frozenset[str]]) -> list[str]:
-    """The machines of a side, each beside one that it hears."""
-    line = [side.pop(0)]
-    while side:
-        line.append(next((each for each in side if frozenset((line[-1], each)) not in cut), side[0]))
-        side.remove(line[-1])
-    return line
+def _order_by_links(partition: list[str], cut: Collection[frozenset[str]]) -> list[str]:
+    """Order a partition greedily so that each node is linked to the previous one."""
+    ordered = [partition.pop(0)]
+    while partition:
+        ordered.append(next((name for name in partition if frozenset((ordered[-1], name)) not in cut), partition[0]))
+        partition.remove(ordered[-1])
+    return ordered
 
 
-def find_broken_links(groups: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
-    """The pairs of machines that do not hear each other, although they are on the same side."""
-    return [sorted(pair) for side in groups for pair in combinations(side, 2) if frozenset(pair) in cut]
+def find_broken_links(partitions: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
+    """Return the cut pairs whose nodes are in the same partition."""
+    return [sorted(pair) for partition in partitions for pair in combinations(partition, 2) if frozenset(pair) in cut]
 
 
 def group_connected_nodes(view: ClusterView) -> list[list[str]]:
@@ -47,5 +44,5 @@ def group_connected_nodes(view: ClusterView) -> list[list[str]]:
 def format_connectivity(view: ClusterView) -> str:
     """Format the connectivity as one line, such as "[node1 – node2] ✂ [node3]"."""
     groups = group_connected_nodes(view)
-    whole = " ✂ ".join(f"[{' – '.join(group)}]" for group in groups)
-    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in find_broken_links(groups, view.cut))))
+    text = " ✂ ".join(f"[{' – '.join(group)}]" for group in groups)
+    return ", ".join((text, *(f"{a} ✂ {b}" for a, b in find_broken_links(groups, view.cut))))

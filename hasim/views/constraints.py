@@ -28,6 +28,11 @@ _Edges = Iterator[tuple[str, str | None, dict[str, Any]]]
 def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     """Build the constraint graph of a session, world or CIB.
 
+    Parameters
+    ----------
+    source : Session, World or Cib
+        The cluster whose configuration to read.
+
     Returns
     -------
     networkx.MultiDiGraph

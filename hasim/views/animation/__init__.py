@@ -1,4 +1,7 @@
-"""Animations of a session: the cluster views at its notable moments, each with a caption."""
+"""Animations of a session: cluster views at its notable events, each with a caption.
+
+Events and inputs become captions, captions are grouped into keyframes, and keyframes are replayed to get frames.
+"""
 
 from hasim.views.animation.frames import (
     AnimationFrame,

@@ -1,4 +1,4 @@
-"""What a film needs to know about resources and hosts: their kinds, which decide how they are named or left out."""
+"""Look up and format the resources, nodes and hosts that captions mention."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from hasim.views.collect import build_cluster_view
 from hasim.views.configuration import list_primitives
 
 MAX_NAMES: Final = 4
-"""The greatest number of things that are named one by one; of more, only the number is given."""
+"""Longer lists of names are replaced by their count."""
 
 
 @dataclass(frozen=True, slots=True)
 class CaptionContext:
-    """What is known of each primitive and host.
+    """The configuration details that captions need.
 
-    `kinds` are the kinds of the primitives ("" for an ordinary one), `limits` their migration-thresholds, `gateways`
-    the addresses of gateways, `attributes` the node attributes that rules of the configuration refer to.
+    `kinds` and `thresholds` map primitives to their `ResourceView.kind` and migration-threshold. `attributes` are
+    the node attributes that rules refer to.
     """
 
     kinds: Mapping[str, str] = field(default_factory=dict)
@@ -32,55 +32,59 @@ class CaptionContext:
     attributes: frozenset[str] = frozenset()
 
     def is_background(self, resource: str) -> bool:
-        """Whether it runs on every node or is a fencing device, so that films do not follow it."""
+        """Return whether a resource is a clone or a fence device, which captions mostly omit."""
         return self.kinds.get(resource) in (FENCE, CLONE)
 
     def format_resources(self, resources: Iterable[str], lang: str) -> str:
-        """Resources as running text: "the address vip and httpd", "12 resources"."""
-        found = list(dict.fromkeys(resources))
-        if len(found) > MAX_NAMES:
-            return translate("film.names.resources", lang, count=len(found))
-        addresses = [each for each in found if self.kinds.get(each) == ADDRESS]
-        return _join_names([translate("film.names.address", lang, id=e) if e in addresses else e for e in found], lang)
+        """Format resources, as in "the address vip and httpd" or "12 resources"."""
+        unique = list(dict.fromkeys(resources))
+        if len(unique) > MAX_NAMES:
+            return translate("film.names.resources", lang, count=len(unique))
+        addresses = [name for name in unique if self.kinds.get(name) == ADDRESS]
+        return _join_names(
+            [translate("film.names.address", lang, id=name) if name in addresses else name for name in unique], lang
+        )
 
     def format_host(self, host: str, lang: str) -> str:
-        """A host outside the cluster, in words."""
+        """Format a host outside the cluster."""
         return translate("film.names.gateway", lang, host=host) if host in self.gateways else host
 
 
 def format_nodes(names: Iterable[str], lang: str) -> str:
-    """Nodes as running text: "node1 and node2", "14 nodes"."""
-    found = list(dict.fromkeys(names))
+    """Format nodes, as in "node1 and node2" or "14 nodes"."""
+    unique = list(dict.fromkeys(names))
     return (
-        _join_names(found, lang) if len(found) <= MAX_NAMES else translate("film.names.nodes", lang, count=len(found))
+        _join_names(unique, lang)
+        if len(unique) <= MAX_NAMES
+        else translate("film.names.nodes", lang, count=len(unique))
     )
 
 
 def format_distinct_nodes(names: Iterable[str], lang: str) -> str:
-    """Nodes over which several resources are spread: "different nodes: node1 and node2"."""
-    found = list(dict.fromkeys(names))
-    told = format_nodes(found, lang)
-    return translate("film.names.apart", lang, node=told) if 1 < len(found) <= MAX_NAMES else told
+    """Format the nodes of several resources, as in "different nodes: node1 and node2"."""
+    unique = list(dict.fromkeys(names))
+    text = format_nodes(unique, lang)
+    return translate("film.names.apart", lang, node=text) if 1 < len(unique) <= MAX_NAMES else text
 
 
-def _join_names(found: list[str], lang: str) -> str:
-    """A few things as running text."""
+def _join_names(names: list[str], lang: str) -> str:
+    """Join a short list of names."""
     return (
-        translate("film.names.pair", lang, one=found[0], other=found[1])
-        if len(found) == 2
-        else format_list(found, lang)
+        translate("film.names.pair", lang, one=names[0], other=names[1])
+        if len(names) == 2
+        else format_list(names, lang)
     )
 
 
 def build_caption_context(*sources: World | Cib) -> CaptionContext:
-    """The cast of a film that shows these worlds or CIBs; later ones take precedence."""
+    """Build the context from worlds or CIBs. Later sources take precedence."""
     worlds = [source for source in sources if isinstance(source, World)]
     cibs = [get_current_cib(source) if isinstance(source, World) else source for source in sources]
     constraints = (element for cib in cibs if cib is not None for element in cib.constraints.walk())
     views = [view for view in map(build_cluster_view, sources) if view.has_status]
     return CaptionContext(
-        {each.id: each.kind for cib in cibs if cib is not None for each in list_primitives(cib)},
-        {each.id: each.threshold for view in views for each in view.resources},
+        {resource.id: resource.kind for cib in cibs if cib is not None for resource in list_primitives(cib)},
+        {resource.id: resource.threshold for view in views for resource in view.resources},
         frozenset(machine.gateway for world in worlds for machine in world.machines.values()),
         frozenset(element.get("attribute") or "" for element in constraints if element.tag == "expression"),
     )

@@ -1,4 +1,4 @@
-"""Chooses the moments of some steps that are shown in a film, and how long each is shown."""
+"""Build an animation from session steps: replay its keyframes, caption them and set their durations."""
 
 from __future__ import annotations
 
@@ -21,20 +21,30 @@ from hasim.views.cluster import ClusterView, InstanceView
 from hasim.views.collect import build_cluster_view
 
 STEP_END_MS: Final = 300
-"""If the last shot of a step is less than this (in simulated ms) before the end, it shows the end of the step."""
+"""A step's last keyframe shows the end of the step if it is within this much simulated time of it."""
 MIN_REPORTED_GAP_MS: Final = 1500
-"""Simulated ms from which a frame's text mentions the time since the one before; the film does not wait for it."""
+"""A caption mentions the simulated time since the previous frame if it is at least this long."""
 MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
-"""The least and greatest ms for which a frame is shown, and the least if clients are served again."""
+"""The limits for the duration of a frame. The last applies when clients are served again."""
 MAX_REPLAYED_EVENTS: Final = 600
-"""The greatest number of records that are replayed for a film; with 16 nodes, this takes less than a second."""
+"""Limits the replay for one animation to less than a second with 16 nodes."""
 MAX_ANIMATION_MS: Final = 10_000
-"""The greatest length of a film, in ms."""
 
 
 @dataclass(frozen=True, slots=True)
 class AnimationFrame:
-    """A picture with its sentence, shown for `pause` ms. The `stopped` instances are grayed out."""
+    """One frame of a `ClusterAnimation`.
+
+    Attributes
+    ----------
+    view : ClusterView
+    text : str
+        The caption.
+    duration : int
+        How long the frame is shown, in milliseconds.
+    stopped : tuple of InstanceView
+        Instances that have stopped and are drawn grayed out.
+    """
 
     view: ClusterView
     text: str = ""
@@ -42,160 +52,196 @@ class AnimationFrame:
     stopped: tuple[InstanceView, ...] = ()
 
     def to_json(self, lang: str) -> dict[str, Any]:
-        """The frame as the page receives it."""
+        """Serialize the frame for ``cluster_view.js``, with labels in `lang`."""
         return {**serialize_view(self.view, lang, self.stopped), "text": self.text, "duration": self.duration}
 
 
 @dataclass(frozen=True, slots=True)
 class ClusterAnimation:
-    """The frames of some steps, the last of which is the present, and the `sentence` that summarises them."""
+    """The animation of consecutive session steps.
+
+    Attributes
+    ----------
+    frames : tuple of AnimationFrame
+        The last frame shows the state after the last step.
+    summary : str
+        What happened, or "" if nothing notable did.
+    """
 
     frames: tuple[AnimationFrame, ...]
     summary: str = ""
 
 
-def build_still(world: World, words: str = "") -> ClusterAnimation:
-    """A film of one frame: the present state of the world."""
-    return ClusterAnimation((AnimationFrame(build_cluster_view(world), words),), words)
+def build_still(world: World, caption: str = "") -> ClusterAnimation:
+    """Build an animation with a single frame.
+
+    Parameters
+    ----------
+    world : World
+        The state to show.
+    caption : str, optional
+        The caption and summary.
+
+    Returns
+    -------
+    ClusterAnimation
+    """
+    return ClusterAnimation((AnimationFrame(build_cluster_view(world), caption),), caption)
 
 
 def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
-    """The film of successive steps; `before` is the world before the first one."""
+    """Build the animation of consecutive steps.
+
+    Parameters
+    ----------
+    before : World
+        The state before the first step.
+    steps : sequence of Step
+        A slice of ``Session.history``.
+    lang : str
+        The language of the captions.
+
+    Returns
+    -------
+    ClusterAnimation
+        At most eight frames, which last at most ten seconds in total.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> before = session.world
+    >>> session.standby("node1")
+    >>> build_animation(before, session.history, "en").frames[0].text
+    'node1 went on standby.'
+    """
     if not steps:
         return build_still(before)
     end = steps[-1].world
-    known = build_caption_context(before, end)
+    context = build_caption_context(before, end)
     ends = EndpointViews(build_cluster_view(before), build_cluster_view(end))
-    lines = _collect_captions(before, steps, known, ends.first, lang)
-    missed = find_client_outages(record for step in steps for record in step.records)
-    sentence = summarize(lines, ends, missed, known, lang)
-    kept = _limit_replay(select_keyframes(lines))
-    seen = [build_cluster_view(world) for world in _replay_worlds(before, steps, kept)]
-    made = list(_build_frames(_drop_unchanged(kept, seen, ends), ends.first, known, lang))
-    if not made:
-        return build_still(end, sentence)
-    return ClusterAnimation(
-        tuple(_assign_durations(_add_stopped_instances(made), lang)),
-        sentence or join_sentences((frame.text for frame in made), lang),
-    )
+    captions = _collect_captions(before, steps, context, ends.first, lang)
+    outages = find_client_outages(record for step in steps for record in step.records)
+    summary = summarize(captions, ends, outages, context, lang)
+    keyframes = _limit_replay(select_keyframes(captions))
+    views = [build_cluster_view(world) for world in _replay_worlds(before, steps, keyframes)]
+    frames = list(_build_frames(_drop_unchanged(keyframes, views, ends), ends.first, context, lang))
+    if not frames:
+        return build_still(end, summary)
+    summary = summary or join_sentences((frame.text for frame in frames), lang)
+    return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary)
 
 
 def _collect_captions(
-    before: World, steps: Sequence[Step], known: CaptionContext, first: ClusterView, lang: str
+    before: World, steps: Sequence[Step], context: CaptionContext, first: ClusterView, lang: str
 ) -> list[Caption]:
-    """All lines about the steps, in order of time."""
-    from hasim.views.animation.input_captions import (
-        caption_input,  # loads much, which a cluster's first picture does not need
-    )
+    """Return the captions of all inputs and events in chronological order."""
+    from hasim.views.animation.input_captions import caption_input  # slow, and not needed for the first view
 
-    led = any(node.dc for node in first.nodes)
-    reader, world = EventCaptioner(before, known, locate_resources(first, seen=True), led), before
-    told: list[Caption] = []
-    going: dict[str, Caption] = {}
+    has_dc = any(node.dc for node in first.nodes)
+    captioner, world = EventCaptioner(before, context, locate_resources(first, include_failed=True), has_dc), before
+    captions: list[Caption] = []
+    shutdowns: dict[str, Caption] = {}
     for number, step in enumerate(steps):
-        found = list(caption_input(world, step, known, number, lang))
-        reader.leaving |= {node for line in found if line.key in SHUTDOWN_KEYS for node in line.nodes}
-        told += found
-        told += reader.caption_events(step.records, number)
-        for seen, record in enumerate(step.records, 1):
+        causes = list(caption_input(world, step, context, number, lang))
+        captioner.leaving |= {node for caption in causes if caption.key in SHUTDOWN_KEYS for node in caption.nodes}
+        captions += causes
+        captions += captioner.caption_events(step.records, number)
+        for count, record in enumerate(step.records, 1):
             if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
-                going.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, seen=seen))
+                shutdowns.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, event_count=count))
         world = step.world
-    up = tuple(sorted(name for name in reader.rebooting if world.machines[name].on))
-    if up:  # without its cluster software, which would have been heard of
-        told.append(Caption("up", STEP, (), up, time=world.time, step=len(steps) - 1))
-    return sorted((_move_to_shutdown(line, going) for line in told), key=lambda line: line.time)
+    rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
+    if rebooted:  # without the cluster software, or they would have rejoined
+        captions.append(Caption("up", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
+    return sorted((_move_to_shutdown(caption, shutdowns) for caption in captions), key=lambda caption: caption.time)
 
 
-def _move_to_shutdown(line: Caption, going: Mapping[str, Caption]) -> Caption:
-    """Move the line about a machine's restart to its beginning, when the cluster software announces that it leaves."""
-    begin = going.get(line.nodes[0]) if line.key in ("machine.restarted", "machine.off") else None
-    return line if begin is None else replace(line, time=begin.time, step=begin.step, seen=begin.seen)
+def _move_to_shutdown(caption: Caption, shutdowns: Mapping[str, Caption]) -> Caption:
+    """Move the caption of a reboot or shutdown to the time when the node announced it."""
+    shutdown = shutdowns.get(caption.nodes[0]) if caption.key in ("machine.restarted", "machine.off") else None
+    if shutdown is None:
+        return caption
+    return replace(caption, time=shutdown.time, step=shutdown.step, event_count=shutdown.event_count)
 
 
-def _limit_replay(kept: Sequence[Keyframe]) -> list[Keyframe]:
-    """The shots, without those in the middle for which too many records would have to be replayed."""
-    found: list[Keyframe] = []
-    far: dict[int, int] = {}
-    for shot in kept[:-1]:
-        reach = far | {shot.step: shot.seen or 0}
-        if sum(reach.values()) <= MAX_REPLAYED_EVENTS:
-            far = reach
-            found.append(shot)
-    return [*found, *kept[-1:]]
+def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
+    """Drop intermediate keyframes that would require replaying too many events."""
+    kept: list[Keyframe] = []
+    replayed: dict[int, int] = {}
+    for keyframe in keyframes[:-1]:
+        needed = replayed | {keyframe.step: keyframe.event_count or 0}
+        if sum(needed.values()) <= MAX_REPLAYED_EVENTS:
+            replayed = needed
+            kept.append(keyframe)
+    return [*kept, *keyframes[-1:]]
 
 
-def _replay_worlds(before: World, steps: Sequence[Step], kept: Sequence[Keyframe]) -> list[World]:
-    """The world at each shot."""
-    found: list[World] = []
+def _replay_worlds(before: World, steps: Sequence[Step], keyframes: Sequence[Keyframe]) -> list[World]:
+    """Return the world at each keyframe."""
+    worlds: list[World] = []
     starts = [before, *(step.world for step in steps)]
     for number, step in enumerate(steps):
-        here = [shot for shot in kept if shot.step == number]
-        ends = {
-            shot.seen
-            for shot in here
-            if shot is kept[-1] or (shot is here[-1] and step.world.time - shot.time < STEP_END_MS)
+        in_step = [keyframe for keyframe in keyframes if keyframe.step == number]
+        at_end = {
+            keyframe.event_count
+            for keyframe in in_step
+            if keyframe is keyframes[-1] or (keyframe is in_step[-1] and step.world.time - keyframe.time < STEP_END_MS)
         }
-        wanted = {shot.seen for shot in here if shot.seen is not None} - ends
-        seen = replay_snapshots(starts[number], step.input, wanted) if wanted else {}
-        found += [seen.get(shot.seen or 0, step.world) for shot in here]
-    return found
+        wanted = {keyframe.event_count for keyframe in in_step if keyframe.event_count is not None} - at_end
+        snapshots = replay_snapshots(starts[number], step.input, wanted) if wanted else {}
+        worlds += [snapshots.get(keyframe.event_count or 0, step.world) for keyframe in in_step]
+    return worlds
 
 
 def _drop_unchanged(
-    kept: Sequence[Keyframe], seen: Sequence[ClusterView], ends: EndpointViews
+    keyframes: Sequence[Keyframe], views: Sequence[ClusterView], ends: EndpointViews
 ) -> list[tuple[Keyframe, ClusterView]]:
-    """The shots with their views, without those that show nothing new; the last view is the present."""
-    found: list[tuple[Keyframe, ClusterView]] = []
-    for shot, new in zip(kept, seen, strict=True):
-        old = found[-1][1] if found else ends.first
-        if any(line.key for line in shot.captions) or _is_served(old) != _is_served(new):
-            found.append((shot, new))
-    return [*found[:-1], (found[-1][0], ends.last)] if found else []
+    """Pair keyframes with their views, omitting those that show nothing new. The last view is the final one."""
+    pairs: list[tuple[Keyframe, ClusterView]] = []
+    for keyframe, new in zip(keyframes, views, strict=True):
+        old = pairs[-1][1] if pairs else ends.first
+        if any(caption.key for caption in keyframe.captions) or _is_served(old) != _is_served(new):
+            pairs.append((keyframe, new))
+    return [*pairs[:-1], (pairs[-1][0], ends.last)] if pairs else []
 
 
-def _is_served(seen: ClusterView) -> bool:
-    """Whether there is no client that misses the page."""
-    return seen.client is None or seen.client.served
+def _is_served(view: ClusterView) -> bool:
+    """Return whether the client is served, or there is no client."""
+    return view.client is None or view.client.served
 
 
 def _build_frames(
-    kept: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView, known: CaptionContext, lang: str
+    keyframes: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView, context: CaptionContext, lang: str
 ) -> Iterator[AnimationFrame]:
-    """A frame for each shot. Its text also mentions what the view newly shows of the client and of quorum."""
-    old, earlier = first, None
-    for shot, new in kept:
-        names = {name for line in shot.captions for name in line.names}
-        where = locate_resources(new)
-        told = dict.fromkeys(
-            each.format(known, lang) for line in shot.captions for each in reconcile_start(line, where)
+    """Build a frame for each keyframe. Its text also covers changes to the client and to quorum."""
+    old, previous_time = first, None
+    for keyframe, new in keyframes:
+        names = {name for caption in keyframe.captions for name in caption.names}
+        locations = locate_resources(new)
+        clauses = dict.fromkeys(
+            part.format(context, lang) for caption in keyframe.captions for part in reconcile_start(caption, locations)
         )
-        fresh = {node for line in shot.captions if line.key in ("joined", "met") for node in line.nodes}
-        words = join_sentences(
-            [*(join_clauses([each], lang, names) for each in told), *_describe_view_changes(old, new, fresh, lang)],
-            lang,
-        )
-        wait = shot.time - earlier if earlier is not None else 0
-        yield AnimationFrame(
-            new,
-            translate("film.later", lang, seconds=round(wait / 1000), text=words)
-            if wait >= MIN_REPORTED_GAP_MS
-            else words,
-        )
-        old, earlier = new, shot.time
+        joined = {node for caption in keyframe.captions if caption.key in ("joined", "met") for node in caption.nodes}
+        sentences = [join_clauses([clause], lang, names) for clause in clauses]
+        text = join_sentences([*sentences, *_describe_view_changes(old, new, joined, lang)], lang)
+        gap = keyframe.time - previous_time if previous_time is not None else 0
+        if gap >= MIN_REPORTED_GAP_MS:
+            text = translate("film.later", lang, seconds=round(gap / 1000), text=text)
+        yield AnimationFrame(new, text)
+        old, previous_time = new, keyframe.time
 
 
-def _describe_view_changes(old: ClusterView, new: ClusterView, fresh: Collection[str], lang: str) -> Iterator[str]:
-    """Sentences about what a view shows and the one before it did not.
-
-    The votes of nodes that are `fresh` in the cluster count a moment later, so nothing is said of their quorum.
-    """
-    dead = [{(i.node.name, i.resource.id) for i in each.instances if i.state == "dead"} for each in (old, new)]
-    up = {node.name for node in new.nodes if node.display_state in ("online", "standby", "maintenance")}
-    if any(node in up for node, _ in dead[1] - dead[0]):
+def _describe_view_changes(old: ClusterView, new: ClusterView, joined: Collection[str], lang: str) -> Iterator[str]:
+    """Describe what `new` shows and `old` did not. Quorum is ignored for `joined` nodes, whose votes count later."""
+    dead = [
+        {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
+    ]
+    members = {node.name for node in new.nodes if node.display_state in ("online", "standby", "maintenance")}
+    if any(node in members for node, _ in dead[1] - dead[0]):
         yield translate("film.unnoticed", lang)
-    without, lost = ([node.name for node in each.nodes if node.quorate is False] for each in (old, new))
-    if lost := [name for name in lost if name not in without and name not in fresh]:
+    inquorate, lost = ([node.name for node in view.nodes if node.quorate is False] for view in (old, new))
+    if lost := [name for name in lost if name not in inquorate and name not in joined]:
         yield translate("film.quorum.lost", lang, node=format_nodes(lost, lang))
     if _is_served(old) and new.client is not None and not new.client.served:
         yield translate(f"film.visitors.{new.client.result}", lang)
@@ -204,41 +250,61 @@ def _describe_view_changes(old: ClusterView, new: ClusterView, fresh: Collection
 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
-    """Add to each frame the resources that run nowhere at that moment, greyed out where they ran before."""
-    made = frames[:1]
+    """Keep inactive resources in the intermediate frames, at the place where they last ran."""
+    result = frames[:1]
     for frame in frames[1:-1]:
         present = {instance.key for instance in frame.view.instances}
         inactive = {resource.id for resource in frame.view.inactive}
-        previous = (*made[-1].view.instances, *made[-1].stopped)
-        stopped = tuple(each for each in previous if each.key not in present and each.resource.id in inactive)
-        made.append(replace(frame, stopped=stopped))
-    return [*made, *frames[1:][-1:]]
+        previous = (*result[-1].view.instances, *result[-1].stopped)
+        stopped = tuple(item for item in previous if item.key not in present and item.resource.id in inactive)
+        result.append(replace(frame, stopped=stopped))
+    return [*result, *frames[1:][-1:]]
+
+
+def estimate_reading_time(text: str, lang: str) -> int:
+    """Return the time to read a caption, in milliseconds."""
+    return int(translate("film.ms_per_character", lang)) * len(text)
 
 
 def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[AnimationFrame]:
-    """Set how long each frame is shown: the time to read it, within the limit for the whole film."""
-    served, pauses = True, []
+    """Give each frame its reading time, scaled down to the limit for the whole animation."""
+    was_served, durations = True, []
     for frame in frames:
-        now = _is_served(frame.view)
-        least = MIN_RECOVERY_FRAME_MS if now and not served else MIN_FRAME_MS
-        served = now
-        pauses.append(min(MAX_FRAME_MS, max(least, int(translate("film.ms_per_character", lang)) * len(frame.text))))
-    share = min(1, MAX_ANIMATION_MS / sum(pauses))
-    for frame, pause in zip(frames, pauses, strict=True):
-        yield replace(frame, duration=int(pause * share))
+        is_served = _is_served(frame.view)
+        minimum = MIN_RECOVERY_FRAME_MS if is_served and not was_served else MIN_FRAME_MS
+        was_served = is_served
+        durations.append(min(MAX_FRAME_MS, max(minimum, estimate_reading_time(frame.text, lang))))
+    scale = min(1, MAX_ANIMATION_MS / sum(durations))
+    for frame, duration in zip(frames, durations, strict=True):
+        yield replace(frame, duration=int(duration * scale))
 
 
 def build_animations(before: World, steps: Sequence[Step], lang: str) -> list[ClusterAnimation]:
-    """One film for each unit of steps, such as those of one click; units in which nothing happened are left out."""
-    units: list[list[Step]] = []
+    """Build one animation for each undo group, such as the steps of one verb.
+
+    Parameters
+    ----------
+    before : World
+        The state before the first step.
+    steps : sequence of Step
+        A slice of ``Session.history``.
+    lang : str
+        The language of the captions.
+
+    Returns
+    -------
+    list of ClusterAnimation
+        Groups in which nothing notable happened are omitted.
+    """
+    groups: list[list[Step]] = []
     for step in steps:
-        if step.input.is_joined and units:
-            units[-1].append(step)
+        if step.input.is_joined and groups:
+            groups[-1].append(step)
         else:
-            units.append([step])
-    found = []
-    for unit in units:
-        made = build_animation(before, unit, lang)
-        found += [made] if made.summary else []
-        before = unit[-1].world
-    return found
+            groups.append([step])
+    animations = []
+    for group in groups:
+        animation = build_animation(before, group, lang)
+        animations += [animation] if animation.summary else []
+        before = group[-1].world
+    return animations

@@ -1,4 +1,4 @@
-"""The film of a real cluster's decisions: what each found, what it decided, and why."""
+"""Animate the recorded transitions of a real cluster: what changed, what the scheduler decided, and why."""
 
 from __future__ import annotations
 
@@ -17,24 +17,20 @@ from hasim.importers.pe_inputs import RecordedIncident, RecordedTransition
 from hasim.pacemaker.cluster_status import read_cib_status
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
 from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption
-from hasim.views.animation.frames import AnimationFrame
+from hasim.views.animation.frames import AnimationFrame, estimate_reading_time
 from hasim.views.animation.input_captions import caption_config_changes
 from hasim.views.animation.sentences import join_clauses
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 from hasim.views.collect import build_cluster_view
 
 MAX_EXPLANATIONS: Final = 3
-"""So many causes are looked for of one decision: what moves together has one."""
+"""The maximum number of explanations per transition. Resources that move together share one."""
 MIN_FRAME_MS, MAX_FRAME_MS = 1500, 6000
-"""Ms for which a picture is shown at least and at most."""
 
 
 @dataclass(frozen=True, slots=True)
 class AnimatedTransition:
-    """A decision with its pictures: what the cluster knew, and what it would be like if all was carried out.
-
-    There are none where nothing was new and nothing was to be done. `answers` say why.
-    """
+    """A transition with frames for its input and predicted result, or none if nothing changed or was scheduled."""
 
     transition: RecordedTransition
     frames: tuple[AnimationFrame, ...]
@@ -42,105 +38,113 @@ class AnimatedTransition:
 
 
 def animate_incident(incident: RecordedIncident, lang: str, zone: tzinfo = UTC) -> Iterator[AnimatedTransition]:
-    """The film, decision by decision; the pictures' times are in ms since the first decision."""
-    last: RecordedTransition | None = None
-    for each in incident.transitions:
-        begin = incident.transitions[0].now
-        answers = tuple(_explain_transition(each, lang, zone))
-        told = _describe_changes(last, each, lang) if last is not None else translate("incident.begins", lang)
-        time, clock = (each.now - begin) * 1000, f"{datetime.fromtimestamp(each.now, zone):%m-%d %H:%M:%S}"
+    """Animate each transition. Frame times are in milliseconds since the first one."""
+    previous: RecordedTransition | None = None
+    for transition in incident.transitions:
+        start = incident.transitions[0].now
+        explanations = tuple(_explain_transition(transition, lang, zone))
+        changes = (
+            _describe_changes(previous, transition, lang)
+            if previous is not None
+            else translate("incident.begins", lang)
+        )
+        time, clock = (transition.now - start) * 1000, f"{datetime.fromtimestamp(transition.now, zone):%m-%d %H:%M:%S}"
         frames = [
             AnimationFrame(
-                replace(build_cluster_view(cib), time=time, clock=clock), words, _compute_duration(words, lang)
+                replace(build_cluster_view(cib), time=time, clock=clock), text, _compute_duration(text, lang)
             )
-            for cib, words in _select_cibs(each, told, join_sentences((answer.cause for answer in answers), lang))
+            for cib, text in _select_cibs(
+                transition, changes, join_sentences((explanation.cause for explanation in explanations), lang)
+            )
         ]
-        yield AnimatedTransition(each, tuple(frames), answers)
-        last = each
+        yield AnimatedTransition(transition, tuple(frames), explanations)
+        previous = transition
 
 
-def _select_cibs(decided: RecordedTransition, news: str, why: str) -> Iterator[tuple[Cib, str]]:
-    """The CIBs to show with their words: what the cluster knew, if that was new, and what it made of it."""
-    if news or why:
-        yield decided.cib, news or why
-    if why:
-        yield decided.forecast.cib, why
+def _select_cibs(transition: RecordedTransition, changes: str, causes: str) -> Iterator[tuple[Cib, str]]:
+    """Yield the CIB and the caption of each frame."""
+    if changes or causes:
+        yield transition.cib, changes or causes
+    if causes:
+        yield transition.forecast.cib, causes
 
 
-def _compute_duration(words: str, lang: str) -> int:
-    return min(MAX_FRAME_MS, max(MIN_FRAME_MS, int(translate("film.ms_per_character", lang)) * len(words)))
+def _compute_duration(text: str, lang: str) -> int:
+    return min(MAX_FRAME_MS, max(MIN_FRAME_MS, estimate_reading_time(text, lang)))
 
 
-def _explain_transition(decided: RecordedTransition, lang: str, zone: tzinfo) -> Iterator[Explanation]:
-    """Why the decision is what it is: an answer for each way on which something goes."""
-    summary = decided.forecast.summary
-    ways: dict[tuple[str, ...], str] = {("fence", row.node): row.node for row in summary.fencing}
+def _explain_transition(transition: RecordedTransition, lang: str, zone: tzinfo) -> Iterator[Explanation]:
+    """Yield one explanation per fenced node and per pair of source and destination."""
+    summary = transition.forecast.summary
+    routes: dict[tuple[str, ...], str] = {("fence", row.node): row.node for row in summary.fencing}
     for row in summary.resources:
-        ways.setdefault((row.origin, row.destination), row.resource)
-    if not ways:
+        routes.setdefault((row.origin, row.destination), row.resource)
+    if not routes:
         return
-    asked = CibExplainer(decided.cib, lang, zone)
-    known: list[tuple[Cause, ...]] = []
-    for name in list(ways.values())[:MAX_EXPLANATIONS]:
+    explainer = CibExplainer(transition.cib, lang, zone)
+    seen: list[tuple[Cause, ...]] = []
+    for name in list(routes.values())[:MAX_EXPLANATIONS]:
         try:
-            answer = asked.why(name)
-        except (KeyError, Unsupported):  # an orphan of which the configuration knows nothing
+            explanation = explainer.why(name)
+        except (KeyError, Unsupported):  # an orphaned resource
             continue
-        if not answer.causes or answer.causes not in known:
-            known.append(answer.causes)
-            yield answer
+        if not explanation.causes or explanation.causes not in seen:
+            seen.append(explanation.causes)
+            yield explanation
 
 
 def _describe_changes(before: RecordedTransition, after: RecordedTransition, lang: str) -> str:
-    """What was done and what happened between two decisions, as far as the second one knew."""
-    known = build_caption_context(before.cib, after.cib)
-    found = caption_config_changes(before.cib, after.cib, partial(Caption, weight=CAUSE))
+    """Describe the differences between the inputs of two transitions."""
+    context = build_caption_context(before.cib, after.cib)
+    captions = caption_config_changes(before.cib, after.cib, partial(Caption, priority=CAUSE))
     old, new = build_cluster_view(before.cib), build_cluster_view(after.cib)
-    found += [
+    captions += [
         *_caption_membership(old, new, after.node),
-        *_caption_failures(old, new, known),
-        *_caption_attributes(before, after, known),
+        *_caption_failures(old, new, context),
+        *_caption_attributes(before, after, context),
     ]
-    names = {name for line in found for name in line.names}
-    return join_clauses(dict.fromkeys(line.format(known, lang) for line in found), lang, names)
+    names = {name for caption in captions for name in caption.names}
+    return join_clauses(dict.fromkeys(caption.format(context, lang) for caption in captions), lang, names)
 
 
-def _caption_membership(old: ClusterView, new: ClusterView, witness: str) -> Iterator[Caption]:
-    """Nodes that came and went."""
+def _caption_membership(old: ClusterView, new: ClusterView, observer: str) -> Iterator[Caption]:
+    """Caption nodes that joined or left."""
     states = {node.name: node.state for node in old.nodes}
     for node in new.nodes:
-        was = states.get(node.name, "offline")
-        if was in MEMBER_STATES and node.state == "unclean":
-            yield Caption("left", STEP, (), (witness,), {"others": (node.name,)})
-        elif was in MEMBER_STATES and node.state not in MEMBER_STATES:
+        old_state = states.get(node.name, "offline")
+        if old_state in MEMBER_STATES and node.state == "unclean":
+            yield Caption("left", STEP, (), (observer,), {"others": (node.name,)})
+        elif old_state in MEMBER_STATES and node.state not in MEMBER_STATES:
             yield Caption("leaves", STEP, (), (node.name,))
-        elif was not in MEMBER_STATES and node.state in MEMBER_STATES:
+        elif old_state not in MEMBER_STATES and node.state in MEMBER_STATES:
             yield Caption("joined", STEP, (), (node.name,))
 
 
-def _caption_failures(old: ClusterView, new: ClusterView, known: CaptionContext) -> Iterator[Caption]:
-    """Fail counts that rose or were forgotten."""
-    counts = {shot.id: shot.fail_counts for shot in old.resources}
-    for shot in new.resources:
-        earlier: Mapping[str, int] = counts.get(shot.id, {})
-        for node in dict.fromkeys((*earlier, *shot.fail_counts)):
-            was, now = earlier.get(node, 0), shot.fail_counts.get(node, 0)
-            limit = known.thresholds.get(shot.id)
-            if now >= INFINITY > was:
-                yield Caption("failed.stop" if node in shot.blocked else "failed.start", RESULT, (shot.id,), (node,))
-            elif now > was:
-                values = {"count": now, "limit": limit} if limit else {"count": now}
-                yield Caption("noticed" if limit else "noticed.any", RESULT, (shot.id,), (node,), values)
-            elif was and not now:
-                yield Caption("cleaned.on", CAUSE, (shot.id,), (node,))
+def _caption_failures(old: ClusterView, new: ClusterView, context: CaptionContext) -> Iterator[Caption]:
+    """Caption fail counts that increased or were cleared."""
+    counts = {resource.id: resource.fail_counts for resource in old.resources}
+    for resource in new.resources:
+        earlier: Mapping[str, int] = counts.get(resource.id, {})
+        for node in dict.fromkeys((*earlier, *resource.fail_counts)):
+            old_count, count = earlier.get(node, 0), resource.fail_counts.get(node, 0)
+            limit = context.thresholds.get(resource.id)
+            if count >= INFINITY > old_count:
+                yield Caption(
+                    "failed.stop" if node in resource.blocked else "failed.start", RESULT, (resource.id,), (node,)
+                )
+            elif count > old_count:
+                values = {"count": count, "limit": limit} if limit else {"count": count}
+                yield Caption("noticed" if limit else "noticed.any", RESULT, (resource.id,), (node,), values)
+            elif old_count and not count:
+                yield Caption("cleaned.on", CAUSE, (resource.id,), (node,))
 
 
 def _caption_attributes(
-    before: RecordedTransition, after: RecordedTransition, known: CaptionContext
+    before: RecordedTransition, after: RecordedTransition, context: CaptionContext
 ) -> Iterator[Caption]:
-    """New values of the attributes that a rule of the configuration asks for."""
-    old, new = (read_cib_status(each.cib, each.now).attributes for each in (before, after))
+    """Caption changed node attributes that a rule refers to."""
+    old, new = (read_cib_status(transition.cib, transition.now).attributes for transition in (before, after))
     for node, values in new.items():
         for name, value in values.items():
-            if name in known.attributes and value != old.get(node, {}).get(name, value):
+            if name in context.attributes and value != old.get(node, {}).get(name, value):
                 yield Caption("attribute", STEP, (), (node,), {"name": name, "value": value})

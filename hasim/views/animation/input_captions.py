@@ -1,6 +1,6 @@
-"""Finds what an input did that no record mentions: network faults, changes of configuration, software and machines.
+"""Caption the effects of an input that produce no event: faults and changes to configuration, software or power.
 
-It compares the worlds before and after the input, and never interprets the command.
+The worlds before and after the input are compared. Commands are never interpreted.
 """
 
 from __future__ import annotations
@@ -39,23 +39,23 @@ from hasim.views.animation.captions import CAUSE, Caption
 from hasim.views.configuration import CONTAINERS
 
 MAX_DESCRIBED_CHANGES: Final = 3
-"""The greatest number of configuration changes that are described one by one; of more, only the number is given."""
+"""More configuration changes than this are reported only as a count."""
 AUTOMATIC_PROPERTIES: Final = frozenset(
     {"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"}
 )
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
-"""Units outside the cluster software that a learner starts and stops, with the names for the film."""
+"""The units outside the cluster software that captions mention, with their display names."""
 TRUE_VALUES: Final = frozenset({"true", "on", "yes", "y", "1"})
 
 
-def caption_input(before: World, step: Step, known: CaptionContext, number: int, lang: str) -> Iterator[Caption]:
-    """The lines about what an input did to the cluster. `number` is the index of the step in the film."""
-    make = partial(Caption, weight=CAUSE, time=before.time, step=number, seen=1 if step.records else None)
+def caption_input(before: World, step: Step, context: CaptionContext, step_index: int, lang: str) -> Iterator[Caption]:
+    """Caption the effects of one step's input."""
+    make = partial(Caption, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
         where = action.where
-        values = {"host": known.format_host(str(where["host"]), lang)} if "host" in where else {}
+        values = {"host": context.format_host(str(where["host"]), lang)} if "host" in where else {}
         names = where.get("between") or ([where["node"]] if "node" in where else [])
         yield make(f"fault.{action.kind}", nodes=tuple(names), values=values)
     yield from _caption_restarts(before, step, make)
@@ -66,7 +66,7 @@ def caption_input(before: World, step: Step, known: CaptionContext, number: int,
         if before.machines[name] is not after.machines[name]:
             yield from _caption_machine(name, before.machines[name], after.machines[name], make)
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
-        if name in died:  # which has a line of its own; systemd may start it again
+        if name in died:  # already captioned; systemd may restart it
             continue
         if (old is None) != (new is None) and after.machines[name].on:
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
@@ -78,16 +78,18 @@ def caption_input(before: World, step: Step, known: CaptionContext, number: int,
 
 
 def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]) -> list[Caption]:
-    """What somebody changed in a configuration, each change as `make` makes it; one line with their number for many."""
-    names = {each.id: each.get("uname") or each.id for each in after.nodes.children}
-    found = [
-        line for each in diff_configurations(before, after) if (line := _caption_change(each, names, make)) is not None
+    """Caption the differences between two configurations. `make` constructs the captions."""
+    names = {item.id: item.get("uname") or item.id for item in after.nodes.children}
+    captions = [
+        caption
+        for item in diff_configurations(before, after)
+        if (caption := _caption_change(item, names, make)) is not None
     ]
-    return [make("changed", values={"count": len(found)})] if len(found) > MAX_DESCRIBED_CHANGES else found
+    return [make("changed", values={"count": len(captions)})] if len(captions) > MAX_DESCRIBED_CHANGES else captions
 
 
 def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
-    """Whether a fault changed anything: plugging in a cable that is plugged in does not."""
+    """Return whether a fault changed anything. Plugging in a connected cable does not."""
     if fault.kind not in ("power-off", "power-on", "broken"):
         return before.network != after.network
     if fault.kind == "broken":
@@ -96,36 +98,40 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
 
 
 def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -> Iterator[Caption]:
-    """Lines about machines that a user restarted or shut down, which happens some time after the command."""
+    """Caption reboots and shutdowns by the user, which take effect some time after the command."""
     forced = {
-        each.node
-        for each in step.records
-        if isinstance(each, FaultRecord | FenceSuccessRecord | PanicRecord | WatchdogRecord)
+        record.node
+        for record in step.records
+        if isinstance(record, FaultRecord | FenceSuccessRecord | PanicRecord | WatchdogRecord)
     }
     for name, new in step.world.machines.items():
         old = before.machines[name]
         if name in forced or not old.on or (new.on and new.booted == old.booted):
             continue
-        gone = next((i for i, r in enumerate(step.records) if isinstance(r, MembershipRecord) and name in r.left), None)
+        left_index = next(
+            (i for i, r in enumerate(step.records) if isinstance(r, MembershipRecord) and name in r.left), None
+        )
         key = "machine.off" if new.power == "off" else "machine.restarted"
-        if gone is None:
+        if left_index is None:
             yield make(key, nodes=(name,))
         else:
-            yield make(key, nodes=(name,), time=step.records[gone].time, seen=gone + 1)
+            yield make(key, nodes=(name,), time=step.records[left_index].time, event_count=left_index + 1)
 
 
 def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Caption]) -> Iterator[Caption]:
-    """Lines about software and services that were changed on a machine."""
+    """Caption installed packages and started or stopped services."""
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
     for unit, service in SERVICES.items():
-        was, now = (unit in each.units and each.units[unit].active == "active" for each in (old, new))
-        if was != now:
-            yield make(f"service.{'started' if now else 'stopped'}", nodes=(name,), values={"service": service})
+        was_active, is_active = (
+            unit in machine.units and machine.units[unit].active == "active" for machine in (old, new)
+        )
+        if was_active != is_active:
+            yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
 
 
 def _caption_change(change: Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
-    """The line about one change of the configuration, if any; `names` are the names of the nodes by their ids."""
+    """Caption one configuration change. `names` maps node ids to names."""
     match change:
         case ValueChange():
             return _caption_option(change, names, make)
@@ -134,48 +140,48 @@ def _caption_change(change: Change, names: Mapping[str, str], make: Callable[...
         ):
             return _caption_element(element, make, new=isinstance(change, ObjectCreation))
         case ContainerCreation(element):
-            members = tuple(each.id for each in element.children if each.tag in ("primitive", "group"))
-            return make("wrapped", what=members, values={"id": element.id})
+            members = tuple(child.id for child in element.children if child.tag in ("primitive", "group"))
+            return make("wrapped", resources=members, values={"id": element.id})
         case ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
             return _caption_element(element, make, new=True)
         case ConstraintClearing(resource):
-            return make("cleared", what=(resource,))
+            return make("cleared", resources=(resource,))
         case ObjectCreation("nodes") | ObjectDeletion("nodes"):
             return None
     return make("changed", values={"count": 1})
 
 
 def _caption_element(element: Element, make: Callable[..., Caption], *, new: bool) -> Caption:
-    """The line about a resource or constraint that was added or removed."""
+    """Caption an added or removed resource or constraint."""
     if element.tag not in ("primitive", *CONTAINERS):
-        named = (each.get("value") for each in element.walk() if each.get("attribute") == "#uname")
-        resource, node = element.get("rsc") or "", element.get("node") or next(named, None) or ""
+        rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
+        resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
         if is_cli_constraint(element) and node:
             key = ("ban" if new else "allowed") if element.id.startswith("cli-ban") else "prefer" if new else "cleared"
-            return make(key, what=(resource,), nodes=(node,))
+            return make(key, resources=(resource,), nodes=(node,))
         kind = element.tag.removeprefix("rsc_")
         return make("rule.added" if new else "rule.removed", values={"kind": kind, "id": element.id})
-    inside = tuple(each.id for each in element.walk() if each.tag == "primitive") or (element.id,)
-    return make("added" if new else "removed", what=inside)
+    primitives = tuple(child.id for child in element.walk() if child.tag == "primitive") or (element.id,)
+    return make("added" if new else "removed", resources=primitives)
 
 
 def _caption_option(change: ValueChange, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
-    """The line about an option with a new value; None if it is not worth mentioning."""
-    on = (change.new or "").lower() in TRUE_VALUES
+    """Caption a changed option, or return None if it is not worth mentioning."""
+    is_true = (change.new or "").lower() in TRUE_VALUES
     if change.name in AUTOMATIC_PROPERTIES:
         return None
     if change.kind is ValueKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
-        return make(f"node.{change.name}.{'on' if on else 'off'}", nodes=(names.get(change.owner, change.owner),))
+        return make(f"node.{change.name}.{'on' if is_true else 'off'}", nodes=(names.get(change.owner, change.owner),))
     if change.name == "maintenance-mode":
-        return make(f"maintenance.{'on' if on else 'off'}")
+        return make(f"maintenance.{'on' if is_true else 'off'}")
     if change.kind is ValueKind.META and change.name == "target-role":
         if change.new is None and change.old != "Stopped":
-            return None  # the container's value applies, and has a line of its own
-        return make("role.stopped" if change.new == "Stopped" else "role.started", what=(change.owner,))
+            return None  # the parent's value applies and has its own caption
+        return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
     if change.kind is ValueKind.META and change.name == "is-managed":
-        return make("managed" if change.new is None or on else "unmanaged.now", what=(change.owner,))
-    about = "of." if change.owner and change.kind.section == "resources" else ""
-    what = (change.owner,) if about else ()
+        return make("managed" if change.new is None or is_true else "unmanaged.now", resources=(change.owner,))
+    prefix = "of." if change.owner and change.kind.section == "resources" else ""
+    resources = (change.owner,) if prefix else ()
     if change.new is None:
-        return make(f"{about}unset", what=what, values={"name": change.name})
-    return make(f"{about}set", what=what, values={"name": change.name, "value": change.new})
+        return make(f"{prefix}unset", resources=resources, values={"name": change.name})
+    return make(f"{prefix}set", resources=resources, values={"name": change.name, "value": change.new})

@@ -1,4 +1,4 @@
-"""Decides which lines share a picture, and which pictures are kept if there are too many."""
+"""Group captions into keyframes and drop the least important ones."""
 
 from __future__ import annotations
 
@@ -7,146 +7,147 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from hasim.views.animation.captions import HINT, MINOR, RESULT, STEP, Caption
+from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
 
 MAX_KEYFRAMES: Final = 8
-"""The greatest number of pictures in a film."""
 MINOR_MERGE_MS: Final = 300
-"""Simulated ms within which a slight event shares the picture of its neighbour."""
+"""A minor caption shares the keyframe of a neighbor within this much simulated time."""
 LONG_GAP_MS: Final = 1000
-"""Simulated ms from which a stop has a picture of its own, and within which something must follow a hint."""
+"""A stop that takes this long gets its own keyframe. A hint needs a consequence within this time."""
 MERGE_WINDOW_MS: Final = 3000
-"""Simulated ms within which the same action on several nodes or resources counts as one event."""
+"""Similar captions within this much simulated time are merged."""
 MAX_SEPARATE_STARTS: Final = 3
-"""The greatest number of successive starts that are shown one by one."""
-START_KEYS: Final = ("started", "again", "over", "too", "live")
+"""More consecutive starts than this share a keyframe."""
 
 
 @dataclass(frozen=True, slots=True)
 class Keyframe:
-    """Lines that share one picture, which shows the world at the last of them."""
+    """Captions that share one frame, which shows the world at the last of them."""
 
     captions: tuple[Caption, ...]
 
     @property
     def time(self) -> int:
-        """The time of the picture, in ms since the start."""
+        """The simulated time in milliseconds."""
         return self.captions[-1].time
 
     @property
     def step(self) -> int:
-        """The index of its step."""
+        """The index of the step."""
         return self.captions[-1].step
 
     @property
-    def seen(self) -> int | None:
-        """The number of the step's records before the picture; None for its end."""
-        return self.captions[-1].seen
+    def event_count(self) -> int | None:
+        """The number of the step's events up to the keyframe, or None for the end of the step."""
+        return self.captions[-1].event_count
 
     @property
-    def weight(self) -> int:
-        """The greatest weight of its lines."""
-        return max(line.weight for line in self.captions)
+    def priority(self) -> int:
+        """The highest priority of the captions."""
+        return max(caption.priority for caption in self.captions)
 
 
-def select_keyframes(lines: Sequence[Caption]) -> list[Keyframe]:
-    """The pictures of a film, in their order."""
-    return _limit_keyframes(_group_by_time(list(_drop_isolated_hints(_merge_similar(lines)))))
+def select_keyframes(captions: Sequence[Caption]) -> list[Keyframe]:
+    """Return the keyframes in chronological order."""
+    return _limit_keyframes(_group_by_time(list(_drop_isolated_hints(_merge_similar(captions)))))
 
 
-def _merge_similar(lines: Sequence[Caption]) -> list[Caption]:
-    """Join lines that say the same of several things; a few starts stay separate, so that they can be watched."""
-    found: list[Caption] = []
-    run: list[Caption] = []
-    for line in lines:
-        if line.key in START_KEYS and line.weight == RESULT:
-            run.append(line)
-            found.append(line)
+def _merge_similar(captions: Sequence[Caption]) -> list[Caption]:
+    """Merge similar captions, but keep a few consecutive starts separate."""
+    result: list[Caption] = []
+    starts: list[Caption] = []
+    for caption in captions:
+        if caption.key in START_KEYS and caption.priority == RESULT:
+            starts.append(caption)
+            result.append(caption)
             continue
-        if line.weight > MINOR:
-            found, run = _merge_starts(found, run), []
-        within = MINOR_MERGE_MS if line.weight <= MINOR else MERGE_WINDOW_MS
-        near = [other for other in found if line.time - other.time < within or other is found[-1]]
-        same = next((other for other in reversed(near) if other.merge(line)), None)
-        if same is not None:
-            found = [other for other in found if other is not same]
-        found.append((same.merge(line) if same is not None else None) or line)
-    return _merge_starts(found, run)
+        if caption.priority > MINOR:
+            result, starts = _merge_starts(result, starts), []
+        window = MINOR_MERGE_MS if caption.priority <= MINOR else MERGE_WINDOW_MS
+        near = [other for other in result if caption.time - other.time < window or other is result[-1]]
+        similar = next((other for other in reversed(near) if other.merge(caption)), None)
+        if similar is not None:
+            result = [other for other in result if other is not similar]
+        result.append((similar.merge(caption) if similar is not None else None) or caption)
+    return _merge_starts(result, starts)
 
 
-def _merge_starts(found: list[Caption], run: Sequence[Caption]) -> list[Caption]:
-    """Replace more than `MAX_SEPARATE_STARTS` starts in a row by one line for each node, in the place of the last start."""
-    if len(run) <= MAX_SEPARATE_STARTS:
-        return found
+def _merge_starts(captions: list[Caption], starts: Sequence[Caption]) -> list[Caption]:
+    """Replace a long run of starts with one caption per node, at the position of the last start."""
+    if len(starts) <= MAX_SEPARATE_STARTS:
+        return captions
     merged: dict[tuple[str, ...], Caption] = {}
-    for line in run:
-        old = merged.get((line.key, *line.nodes))
-        merged[line.key, *line.nodes] = (old.merge(line) if old is not None else None) or line
-    together = [replace(line, time=run[-1].time, step=run[-1].step, seen=run[-1].seen) for line in merged.values()]
-    if len(together) > MAX_SEPARATE_STARTS:
-        names = dict.fromkeys(name for line in run for name in line.what)
-        where = sorted({node for line in run for node in line.nodes})
-        together = [
-            replace(run[-1], key="spread" if len(where) > 1 else "started", what=tuple(names), nodes=tuple(where))
+    for caption in starts:
+        old = merged.get((caption.key, *caption.nodes))
+        merged[caption.key, *caption.nodes] = (old.merge(caption) if old is not None else None) or caption
+    replacements = [
+        replace(caption, time=starts[-1].time, step=starts[-1].step, event_count=starts[-1].event_count)
+        for caption in merged.values()
+    ]
+    if len(replacements) > MAX_SEPARATE_STARTS:
+        names = dict.fromkeys(name for caption in starts for name in caption.resources)
+        nodes = sorted({node for caption in starts for node in caption.nodes})
+        replacements = [
+            replace(
+                starts[-1], key="spread" if len(nodes) > 1 else "started", resources=tuple(names), nodes=tuple(nodes)
+            )
         ]
-    made: list[Caption] = []
-    for line in found:
-        if line is run[-1]:
-            made += together
-        elif not any(line is other for other in run):
-            made.append(line)
-    return made
+    result: list[Caption] = []
+    for caption in captions:
+        if caption is starts[-1]:
+            result += replacements
+        elif not any(caption is other for other in starts):
+            result.append(caption)
+    return result
 
 
-def _drop_isolated_hints(lines: Sequence[Caption]) -> Iterator[Caption]:
-    """Leave out hints that nothing follows soon, unless there are only hints and causes."""
-    plain = not any(line.weight in (STEP, RESULT) for line in lines)
-    for index, line in enumerate(lines):
-        after = next((other for other in lines[index + 1 :] if other.weight != HINT), None)
-        if line.weight != HINT or plain or (after is not None and after.time - line.time < LONG_GAP_MS):
-            yield line
+def _drop_isolated_hints(captions: Sequence[Caption]) -> Iterator[Caption]:
+    """Drop hints without a prompt consequence, unless there are no steps or results at all."""
+    keep_all = not any(caption.priority in (STEP, RESULT) for caption in captions)
+    for index, caption in enumerate(captions):
+        following = next((other for other in captions[index + 1 :] if other.priority != HINT), None)
+        has_consequence = following is not None and following.time - caption.time < LONG_GAP_MS
+        if caption.priority != HINT or keep_all or has_consequence:
+            yield caption
 
 
-def _group_by_time(lines: Sequence[Caption]) -> list[Keyframe]:
-    """Group lines of the same moment; a slight one joins its neighbour, or is only visible in the picture."""
-    found: list[Keyframe] = []
-    waiting: Caption | None = None
-    for index, line in enumerate(lines):
-        last = found[-1] if found else None
-        gap = line.time - last.time if last is not None else LONG_GAP_MS
-        if line.weight > MINOR:
-            waiting = None
-            if last is not None and (gap < 50 or (last.weight <= MINOR and gap < MINOR_MERGE_MS)):
-                heavy = tuple(each for each in last.captions if each.weight > MINOR)
-                found[-1] = Keyframe((*heavy, line))
+def _group_by_time(captions: Sequence[Caption]) -> list[Keyframe]:
+    """Group simultaneous captions. Minor ones join a neighbor or are dropped."""
+    keyframes: list[Keyframe] = []
+    pending_stop: Caption | None = None
+    for index, caption in enumerate(captions):
+        last = keyframes[-1] if keyframes else None
+        gap = caption.time - last.time if last is not None else LONG_GAP_MS
+        if caption.priority > MINOR:
+            pending_stop = None
+            if last is not None and (gap < 50 or (last.priority <= MINOR and gap < MINOR_MERGE_MS)):
+                major = tuple(other for other in last.captions if other.priority > MINOR)
+                keyframes[-1] = Keyframe((*major, caption))
             else:
-                found.append(Keyframe((line,)))
-        elif line.key:  # a stop: shown if it takes long, or once it affects clients
-            waiting = line
-            after = lines[index + 1].time if index + 1 < len(lines) else line.time
-            if gap >= MINOR_MERGE_MS and after - line.time >= LONG_GAP_MS and lines[index + 1].key:
-                found.append(Keyframe((line,)))
-                waiting = None
+                keyframes.append(Keyframe((caption,)))
+        elif caption.key:  # a stop: shown if it takes long, or once it affects clients
+            pending_stop = caption
+            next_time = captions[index + 1].time if index + 1 < len(captions) else caption.time
+            if gap >= MINOR_MERGE_MS and next_time - caption.time >= LONG_GAP_MS and captions[index + 1].key:
+                keyframes.append(Keyframe((caption,)))
+                pending_stop = None
         elif last is not None and gap < MINOR_MERGE_MS:
-            found[-1] = Keyframe((*last.captions, line))
+            keyframes[-1] = Keyframe((*last.captions, caption))
         else:
-            found.append(Keyframe((waiting, line) if waiting is not None else (line,)))
-            waiting = None
-    return found
+            keyframes.append(Keyframe((pending_stop, caption) if pending_stop is not None else (caption,)))
+            pending_stop = None
+    return keyframes
 
 
-def _limit_keyframes(found: list[Keyframe]) -> list[Keyframe]:
-    """Remove the least important shots until `MAX_KEYFRAMES` are left.
-
-    Repetitions count less; of equal ones, the one that follows its predecessor most closely goes first.
-    """
-    while len(found) > MAX_KEYFRAMES:
-        gaps = [0, *(b.time - a.time for a, b in pairwise(found))]
-        keys = [tuple(line.key for line in shot.captions) for shot in found]
+def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
+    """Drop keyframes until `MAX_KEYFRAMES` remain: low priorities and repetitions first, then the shortest gaps."""
+    while len(keyframes) > MAX_KEYFRAMES:
+        gaps = [0, *(b.time - a.time for a, b in pairwise(keyframes))]
+        keys = [tuple(caption.key for caption in keyframe.captions) for keyframe in keyframes]
         rank = {
-            index: (shot.weight - 3 * (keys[index] in keys[:index]), gaps[index])
-            for index, shot in enumerate(found[:-1])
+            index: (keyframe.priority - 3 * (keys[index] in keys[:index]), gaps[index])
+            for index, keyframe in enumerate(keyframes[:-1])
             if index
         }
-        del found[min(rank, key=lambda index: rank[index])]
-    return found
+        del keyframes[min(rank, key=lambda index: rank[index])]
+    return keyframes

@@ -1,4 +1,4 @@
-"""Finds out from the membership messages of all nodes which nodes can reach each other."""
+"""Derive cluster-wide membership changes from the membership events of individual nodes."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from hasim.pacemaker.records import MembershipRecord
 Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
 SAME_CHANGE_MS = 100
-"""Ms within which the nodes notice the same change."""
+"""Membership events within this time belong to the same change."""
 
 
 class MembershipTracker:
-    """The members that each running Corosync sees."""
+    """Tracks the members that each running Corosync sees."""
 
     def __init__(self, world: World) -> None:
         rings = {name: stack.corosync for name, stack in world.stacks.items()}
@@ -22,37 +22,36 @@ class MembershipTracker:
 
     @property
     def partitions(self) -> Partitions:
-        """The present groups of nodes."""
+        """The current partitions."""
         return frozenset(self.members.values())
 
     def remove(self, node: str) -> None:
-        """Note that a node is off, and sees no other node."""
+        """Forget a node that is off."""
         self.members.pop(node, None)
 
     def classify_change(
         self, records: Sequence[MembershipRecord], leaving: Collection[str]
     ) -> tuple[str, tuple[str, ...], list[tuple[str, ...]]]:
-        """What the nodes noticed at one time: the key of a message, the nodes that it is about, and the groups.
+        """Apply the events of one change and return its message key, the affected nodes and the partitions.
 
-        The key is "" if a node was away only for a moment. `leaving` are the nodes that had announced that they would
-        leave.
+        The key is "" if a node was only briefly absent. `leaving` are the nodes that announced a shutdown.
         """
-        before, silent = self.partitions, set[str]()
+        before, lost = self.partitions, set[str]()
         for record in records:
-            silent |= set(record.left)
+            lost |= set(record.left)
             self.members[record.node] = frozenset(record.members)
-        silent -= {record.node for record in records}
-        for node in silent:
+        lost -= {record.node for record in records}
+        for node in lost:
             self.remove(node)
         after = self.partitions
-        told = sorted(tuple(sorted(each)) for each in after)
-        if silent:
-            return ("leaves" if silent <= set(leaving) else "left"), tuple(sorted(silent)), told
+        partitions = sorted(tuple(sorted(part)) for part in after)
+        if lost:
+            return ("leaves" if lost <= set(leaving) else "left"), tuple(sorted(lost)), partitions
         if len(after) > max(1, len(before)):
-            return "split", (), told
-        main = max(before, key=lambda part: (len(part), sorted(part)), default=frozenset[str]())
-        everybody = frozenset(node for part in after for node in part)
-        apart = frozenset(node for part in before for node in part) - main
-        if len(main) < 2 and (apart or not main):
-            return "met", tuple(sorted(everybody)), told
-        return ("joined" if everybody - main else ""), tuple(sorted(everybody - main)), told
+            return "split", (), partitions
+        largest = max(before, key=lambda part: (len(part), sorted(part)), default=frozenset[str]())
+        all_nodes = frozenset(node for part in after for node in part)
+        outside = frozenset(node for part in before for node in part) - largest
+        if len(largest) < 2 and (outside or not largest):
+            return "met", tuple(sorted(all_nodes)), partitions
+        return ("joined" if all_nodes - largest else ""), tuple(sorted(all_nodes - largest)), partitions

@@ -14,15 +14,16 @@ def describe_outage(view: ClusterView, lang: str) -> str:
     down = [resource for resource in view.inactive if resource.kind not in (CLONE, FENCE)]
     symptom = translate(f"film.visitors.{view.client.result}", lang)
     if not down:
-        undetected = any(each.state == "dead" and each.node.display_state in MEMBER_STATES for each in view.instances)
+        undetected = any(item.state == "dead" and item.node.display_state in MEMBER_STATES for item in view.instances)
         return join_sentences([symptom, translate("film.unnoticed", lang) if undetected else ""], lang)
     reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
-    why = next(filter(None, reasons.values()), "")
-    what = CaptionContext({each.id: each.kind for each in down}).format_resources(
-        [name for name in reasons if reasons[name] == why], lang
+    reason = next(filter(None, reasons.values()), "")
+    resources = CaptionContext({item.id: item.kind for item in down}).format_resources(
+        [name for name in reasons if reasons[name] == reason], lang
     )
     return join_sentences(
-        [symptom, translate("film.nowhere.why" if why else "film.nowhere.ask", lang, what=what, why=why)], lang
+        [symptom, translate("film.nowhere.why" if reason else "film.nowhere.ask", lang, what=resources, why=reason)],
+        lang,
     )
 
 

@@ -55,6 +55,6 @@ def _chain_clauses(clauses: list[str], lang: str) -> str:
     return CJK_SPACE.sub("", join_sentences(sentences, lang))
 
 
-def _capitalize(words: str, names: Collection[str]) -> str:
-    first = re.match(r"[\w.:-]*", words)
-    return words if first is not None and first[0] in names else words[:1].upper() + words[1:]
+def _capitalize(text: str, names: Collection[str]) -> str:
+    first = re.match(r"[\w.:-]*", text)
+    return text if first is not None and first[0] in names else text[:1].upper() + text[1:]

@@ -38,11 +38,11 @@ def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView]
 
 
 def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[InstanceView], lang: str) -> dict[str, Any]:
-    items = [_serialize_instance(each, lang) for each in view.instances if each.node is node]
-    items += [
-        _serialize_instance(each, lang) | {"css_class": "stopped", "note": ""}
-        for each in stopped
-        if each.node.name == node.name
+    resources = [_serialize_instance(instance, lang) for instance in view.instances if instance.node is node]
+    resources += [
+        _serialize_instance(instance, lang) | {"css_class": "stopped", "note": ""}
+        for instance in stopped
+        if instance.node.name == node.name
     ]
     return {
         "name": node.name,
@@ -55,7 +55,7 @@ def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[Instanc
         "quorate": node.quorate,
         "partition": node.partition,
         "selection": str(Selection("node", (node.name,))),
-        "resources": items,
+        "resources": resources,
         "restrictions": [
             {"id": name, "note": note, "selection": str(Selection("resource", (name, node.name)))}
             for name, note in list_restrictions(view, node.name, lang)

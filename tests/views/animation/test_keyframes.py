@@ -21,7 +21,7 @@ def test_two_starts_stay_separate() -> None:
 
 def test_many_starts_share_keyframe() -> None:
     (keyframe,) = select_keyframes([create_start(f"r{number}", "node2", 250 * number) for number in range(10)])
-    assert keyframe.captions[0].what == tuple(f"r{number}" for number in range(10))
+    assert keyframe.captions[0].resources == tuple(f"r{number}" for number in range(10))
     assert keyframe.time == 2250
 
 
@@ -29,7 +29,7 @@ def test_starts_on_many_nodes_share_caption() -> None:
     (keyframe,) = select_keyframes(
         [create_start(f"r{number}", f"node{number % 5}", 100 * number) for number in range(20)]
     )
-    assert [(len(caption.what), len(caption.nodes)) for caption in keyframe.captions] == [(20, 5)]
+    assert [(len(caption.resources), len(caption.nodes)) for caption in keyframe.captions] == [(20, 5)]
 
 
 def test_stop_is_shown_when_it_affects_clients() -> None:
