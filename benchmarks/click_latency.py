@@ -26,14 +26,14 @@ import time
 
 steps = []
 
-def traced(step=board.step):
+def traced(step=board.controller.run_step):
     def run(*given, **more):
         begin = time.time()
         step(*given, **more)
         steps.append((begin * 1000, time.time() * 1000))
     return run
 
-board.step = traced()
+board.controller.run_step = traced()
 """
 """Records when the kernel begins and ends each step, in milliseconds since the epoch."""
 TELL = """\

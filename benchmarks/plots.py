@@ -85,7 +85,7 @@ def main() -> None:
     board = Board(Session("tutorial"), autosave=False)
     renderers: dict[str, Callable[[Session], object]] = {
         "cell": lambda session: render_overview(session, "en"),
-        "side panel": lambda session: board.cluster_widget._render_plot(session.timeline(), PANEL)["src"],
+        "side panel": lambda session: board.view.cluster_widget._render_plot(session.timeline(), PANEL)["src"],
     }
     compare_figures(renderers)
     before = count_figures()

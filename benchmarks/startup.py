@@ -30,7 +30,7 @@ begun = time.perf_counter()
 from hasim import Session
 from hasim.lab import Board
 board = Board(Session("bare"), autosave=False)
-assert board.cluster_widget.view_data["frames"]
+assert board.view.cluster_widget.view_data["frames"]
 print(time.perf_counter() - begun)
 """
 

@@ -9,12 +9,17 @@ This package has no widgets; see `hasim.lab.exercise`. Solutions are kept in the
 sight.
 """
 
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
 from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.grading.autograde import SessionGrade, grade_session
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.registry import get_exercise, load_exercises
 from hasim.i18n import Message
+
+if TYPE_CHECKING:
+    from hasim.course.grading.autograde import SessionGrade, grade_session
+    from hasim.course.registry import get_exercise, load_exercises
 
 __all__ = [
     "ClusterQuestion",
@@ -32,3 +37,12 @@ __all__ = [
     "grade_session",
     "load_exercises",
 ]
+
+
+def __getattr__(name: str) -> Any:
+    """Import the registry and the grader on first use, because a Board starts without them."""
+    if name in ("get_exercise", "load_exercises"):
+        return getattr(import_module("hasim.course.registry"), name)
+    if name in ("SessionGrade", "grade_session"):
+        return getattr(import_module("hasim.course.grading.autograde"), name)
+    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -20,12 +20,12 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.course.notebooks import language
     from hasim.lab.board import Board
-    from hasim.lab.kernel import use
     from hasim.lab.lesson.demo import demo
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
     from hasim.lab.lesson.practice import practice
     from hasim.lab.lesson.pre_post_test import short_test
+    from hasim.lab.magics.shell import use
 
 __all__ = [
     "Board",
@@ -47,7 +47,7 @@ _PLACES = {
     "language": "hasim.course.notebooks",
     "practice": "hasim.lab.lesson.practice",
     "short_test": "hasim.lab.lesson.pre_post_test",
-    "use": "hasim.lab.kernel",
+    "use": "hasim.lab.magics.shell",
 }
 
 

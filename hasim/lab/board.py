@@ -1,58 +1,72 @@
-"""The Board: a picture of a session's cluster, and buttons that operate, break and repair it."""
+"""The Board: an animated diagram of a cluster, with controls to operate, break and repair it."""
 
 from __future__ import annotations
 
-from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
-from uuid import uuid4
+from typing import TYPE_CHECKING, Any
 
-import ipywidgets as widgets
-
-from hasim.course.predictions import PredictionLog
 from hasim.i18n import translate
 from hasim.lab import kernel
-from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE, find_variable_name, rebind_variables
-from hasim.lab.model.autosave import Autosave
+from hasim.lab.board_view import BoardView
+from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE
+from hasim.lab.magics.shell import register_magics
 from hasim.lab.model.autosave_path import choose_autosave_path
-from hasim.lab.model.branches import BranchSet
-from hasim.lab.model.context_menu import format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.lecture import Lecture, ScriptRows
-from hasim.lab.model.playback import PlaybackLoop, Tick
-from hasim.lab.notebook import display_output, get_cell_id
-from hasim.lab.panels.advanced_controls import AdvancedControls
-from hasim.lab.panels.shortcuts import HANDLED_KEYS, handle_key
-from hasim.lab.widgets.autosave_bar import AutosaveBar
-from hasim.lab.widgets.base import dispose, update_traits
-from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
-from hasim.lab.widgets.explanation_card import ExplanationCard
-from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
-from hasim.lab.widgets.input_listener import InputListener
-from hasim.lab.widgets.lecture_bar import LectureBar
-from hasim.lab.widgets.outage_search import OutageSearchControl
-from hasim.lab.widgets.toolbar import Toolbar
+from hasim.lab.model.lecture import ScriptRows
+from hasim.lab.notebook import display_output, find_variable_name, rebind_variables
 from hasim.session import Session
-from hasim.views.selection import Selection
 
 if TYPE_CHECKING:
     import pandas as pd
 
-    from hasim.importers import ImportedConfig
-    from hasim.lab.widgets.base import ClusterControls, PanelDrawer
 
+class Board:
+    """An animated diagram of a session's cluster, with controls to operate, break and repair it.
 
-class Board(BoardController):
-    """A live picture of a session's cluster, the most used buttons, and one that opens all other controls.
+    Make it the last expression of a cell to display it. The cell magics use the session of the newest Board.
 
-    Make it the last expression of a cell to display it. `lang` is "en" or "ja", by default the session's. `%%on` and
-    the checks of a lesson work on the session of the newest Board. Each click is one step for Undo, including the time
-    in which the cluster settles after it. What it can do are the methods of `BoardController`.
+    The methods do what the buttons do: they apply a command, let the cluster settle and update the diagram, and
+    one `undo` reverts all of that. A rejected command raises the same error as the `Session` method of that name.
 
-    `autosave` says where the session is saved: True for beside the notebook, a folder, or False for nowhere; see
-    `hasim.lab.model.autosave_path`. `script` is the script of a lecture, as session inputs or the path of a session file; see
-    `hasim.lab.model.lecture`. `format_menu_title` names the Board among those of the notebook, by default after the variable
-    that holds the session.
+    Parameters
+    ----------
+    session : Session
+        The session to show. The Board changes it in place.
+    lang : str, optional
+        The language of the user interface, such as "en" or "ja". Defaults to that of the session.
+    autosave : bool or str, optional
+        Where the session is saved after each input: True for the folder ``.hasim`` beside the notebook, the path of
+        another folder, or False for nowhere. By default the environment variable ``HASIM_AUTOSAVE`` decides; if it is
+        unset, sessions are saved in notebooks but not in Voila.
+    script : iterable of dict, str or Path, optional
+        A lecture to step through: session inputs with optional ``note`` and ``hide`` keys, or the path of a session
+        file.
+    title : str, optional
+        The label of the Board's tab. Defaults to the name of the variable that holds the session.
+
+    Attributes
+    ----------
+    controller : BoardController
+        The state and commands that the widgets share. For use within hasim.
+    view : BoardView
+        The widgets. ``view.widget`` can be placed in other ipywidgets containers.
+
+    Raises
+    ------
+    SessionError
+        If `script` has an invalid input or was written for another scenario.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> from hasim.lab import Board
+    >>> board = Board(Session("tutorial"), autosave=False)
+    >>> board.power("node1", on=False)
+    >>> board.session.running()["httpd"]
+    ['node2']
+    >>> board.undo()
+    >>> board.session.running()["httpd"]
+    ['node1']
     """
 
     def __init__(
@@ -64,284 +78,149 @@ class Board(BoardController):
         script: ScriptRows | str | Path | None = None,
         title: str = "",
     ) -> None:
-        super().__init__(session, lang or session.lang)
-        self.title = title or find_variable_name(session, session.name or session.scenario)
-        self.cell = get_cell_id()
-        """The id of the notebook's cell that made the Board, "" where that is not known."""
-        self._large = self._hidden = False
-        self._veiled = session.world
-        self.lecture: Lecture = Lecture(self)
+        self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
-            self.lecture.load(script)
-        self.prediction_log = PredictionLog(self._predicted)
-        self.autosave: Autosave | None = None
-        self.name = f"board-{uuid4().hex[:12]}"
-        self.cluster_widget = ClusterWidget(board=self.name)
-        self.cluster_widget.add_class("hasim-live")
-        self.animator = ClusterAnimator(self.cluster_widget, self.lang)
-        self._log = widgets.HTML()
-        self._note = widgets.HTML()
-        self._log.add_class("hasim-output")
-        self.player = PlaybackLoop(self._played)
-        self.imported_config: ImportedConfig | None = None
-        """The user's own configuration that the Board shows, None for any other session."""
-        self.outage_search: OutageSearchControl = OutageSearchControl(self)
-        self._build()
-        self._lecture_bar = LectureBar(self)
-        self.explanation_card = ExplanationCard(self)
-        self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
-        self.autosave = (
-            Autosave(self, path, self.prediction_log)
-            if (path := choose_autosave_path(autosave, session.header))
-            else None
-        )
-        self._autosave_bar = AutosaveBar(self.autosave, self.lang) if self.autosave else None
-        self.widget = widgets.VBox()
-        self._arrange()
-        for name in ("hasim-controls", f"hasim-{self.name}"):
-            self.widget.add_class(name)
-        self._listener.observe(lambda _: self._came_into_sight(), "visible")
-        kernel.use(session, self)
-        kernel.BOARDS.add(self)
-        if DOCK.resuming and self.autosave:
-            self.autosave.resume(lambda done, of: None)
-        self.refresh()
-        DOCK.add(self)
-
-    def _build(self) -> None:
-        """Create the controls for the machines of the present session."""
-        self.advanced_controls = AdvancedControls(self)
-        self.toolbar = Toolbar(self)
-
-    def _arrange(self) -> None:
-        top = [self.toolbar.widget, *([self._autosave_bar.widget] if self._autosave_bar else [])]
-        parts = [
-            self._note,
-            self._lecture_bar.widget,
-            self.explanation_card.widget,
-            self.outage_search.widget,
-            self.cluster_widget,
-            self._log,
-            self.advanced_controls.widget,
-            self._listener,
-        ]
-        self.widget.children = (*top, *parts)
+            controller.lecture.load(script)
+        if path := choose_autosave_path(autosave, session.header):
+            controller.enable_autosave(path)
+        self.view = view = BoardView(controller, title or find_variable_name(session, session.name or session.scenario))
+        controller.observe(self._on_refresh, "revision")
+        controller.observe(lambda _: kernel.activate(view), "session")
+        controller.observe(lambda _: DOCK.send_state(), "large")
+        controller.observe(lambda change: rebind_variables(change["old"].current, controller.session), "branches")
+        register_magics()
+        kernel.activate(view)
+        if DOCK.resuming and controller.autosave:
+            controller.autosave.resume(lambda done, total: None)
+        controller.refresh()
+        DOCK.add(view)
 
     @property
-    def controls(self) -> ClusterControls:
-        """The buttons for time, machines and resources."""
-        return self.advanced_controls.controls
+    def session(self) -> Session:
+        """The session that is shown. It changes when another branch or session is opened."""
+        return self.controller.session
 
     @property
-    def drawer(self) -> PanelDrawer:
-        """The drawer that holds the panels."""
-        return self.advanced_controls.drawer
-
-    def reveal(self, part: str) -> None:
-        """Scroll to controls that were just opened below the picture; `part` is their CSS class."""
-        self._listener.scroll_to(f".{part}")
-
-    def why(self, name: str) -> None:
-        """Show above the picture why a resource or a node is in its present state, unless the picture is hidden."""
-        if not self._hidden:
-            self.explanation_card.ask(name)
-
-    # -- for teaching -----------------------------------------------------------------------------------------------
+    def lang(self) -> str:
+        """The language of the user interface."""
+        return self.controller.lang
 
     @property
-    def large(self) -> bool:
-        """Whether the Board fills the window in large type, as for a projector."""
-        return self._large
+    def auto(self) -> bool:
+        """Whether the cluster settles after each command. If set to False, advance with `step` or `settle`."""
+        return self.controller.auto
 
-    @large.setter
-    def large(self, large: bool) -> None:
-        if large != self._large:
-            self._large = self._listener.large = large
-            (self.widget.add_class if large else self.widget.remove_class)("hasim-large")
-            self.refresh()
-            DOCK.send_state()
+    @auto.setter
+    def auto(self, value: bool) -> None:
+        self.controller.auto = bool(value)
 
     @property
     def hidden(self) -> bool:
-        """Whether the picture stays at an earlier state, so that a class can first predict the outcome."""
-        return self._hidden
+        """Whether results are concealed so that a class can predict them. Set it to False to reveal them."""
+        return self.controller.hidden
 
     @hidden.setter
-    def hidden(self, hidden: bool) -> None:
-        if hidden != self._hidden:
-            self.veil(hidden)
-            self.refresh()
+    def hidden(self, value: bool) -> None:
+        self.controller.hidden = bool(value)
 
-    def veil(self, hidden: bool) -> None:
-        """Freeze the picture, or let it follow the session again, from the next refresh on."""
-        if hidden and not self._hidden:
-            self._veiled = self.session.world
-        self._hidden = hidden
-        self.advanced_controls.veil(hidden)
+    @property
+    def large(self) -> bool:
+        """Whether the Board fills the window in large type, for a projector. Can be set."""
+        return self.controller.large
 
-    def dismiss(self) -> None:
-        """Close the open panel; in large mode, close all other controls too, or leave the mode if they are closed."""
-        if self._large and not self.advanced_controls.opened:
-            self.large = False
-            return
-        self.drawer.open("")
-        if self._large:
-            self.advanced_controls.open(False)
+    @large.setter
+    def large(self, value: bool) -> None:
+        self.controller.large = bool(value)
 
-    # -- playing time -----------------------------------------------------------------------------------------------
+    def kill(self, resource: str, node: str | None = None) -> None:
+        """Make a resource fail. The parameters are those of :meth:`hasim.session.Session.kill`."""
+        self.controller.kill(resource, node)
 
-    def toggle_replay(self) -> None:
-        """Redo the undone inputs one by one. A second call, or any other step, stops it."""
-        self._toggle("play", self._play_on)
+    def cleanup(self, resource: str, node: str | None = None) -> None:
+        """Clear the failures of a resource. The parameters are those of :meth:`hasim.session.Session.cleanup`."""
+        self.controller.cleanup(resource, node)
 
-    def toggle_live(self) -> None:
-        """Advance from event to event until nothing more happens. A second call, or any other step, stops it."""
-        self._toggle("live", self._live_on)
+    def move(self, resource: str, node: str, force: bool = False) -> None:
+        """Move a resource to a node. The parameters are those of :meth:`hasim.session.Session.move`."""
+        self.controller.move(resource, node, force)
 
-    def _toggle(self, what: str, tick: Tick) -> None:
-        if self.player.playing == what:
-            self.player.stop()
-        else:
-            self.player.play(what, tick)
+    def unmove(self, resource: str) -> None:
+        """Remove the constraints that `move` created for `resource`."""
+        self.controller.unmove(resource)
 
-    def _play_on(self) -> bool:
-        self.seek_by(1)
-        return self.session.can_redo
+    def standby(self, node: str) -> None:
+        """Put `node` into standby mode."""
+        self.controller.standby(node)
 
-    def _live_on(self) -> bool:
-        before = len(self.session.history)
-        self.step()
-        return len(self.session.history) > before
+    def online(self, node: str) -> None:
+        """Take `node` out of standby mode."""
+        self.controller.online(node)
 
-    def _played(self) -> None:
-        """Update the buttons after playback has begun or ended."""
-        self.advanced_controls.refresh()
+    def power(self, node: str, on: bool) -> None:
+        """Switch `node` on, or cut its power if `on` is False."""
+        self.controller.power(node, on)
 
-    # -- what is chosen in the pictures -----------------------------------------------------------------------------
+    def fault(self, kind: str, **where: Any) -> None:
+        """Inject or repair a fault. The parameters are those of :meth:`hasim.session.Session.fault`."""
+        self.controller.fault(kind, **where)
 
-    def open_menu(self, pick: str) -> None:
-        """Select something in the pictures, such as "node:node1", and open the menu of actions for it."""
-        chosen = Selection.parse(pick)
-        if self._hidden and self.session.world is not self._veiled:
-            return  # the menu would reveal the outcome of the last step
-        found = [(offer.key, offer.label) for offer in list_menu_items(self, chosen)]
-        self._listener.show_menu(pick, format_menu_title(self, chosen), found, self.lang)
+    def step(self) -> None:
+        """Advance simulated time to the next event."""
+        self.controller.step()
 
-    def run_menu_item(self, pick: str, key: str) -> None:
-        """Carry out the action `key` from the menu of the selection `pick`, if it is still possible."""
-        for offer in list_menu_items(self, Selection.parse(pick)):
-            if offer.key == key:
-                self.call_from_widget(offer.action)
+    def settle(self) -> None:
+        """Advance simulated time until the cluster is idle, for at most 600 seconds."""
+        self.controller.settle()
 
-    def _handle_input(self, told: dict[str, str]) -> None:
-        """Handle a click or key that the page reports; errors are shown as for any other step."""
-        try:
-            if "item" in told:
-                self.run_menu_item(told["selection"], told["item"])
-            elif "selection" in told:
-                self.open_menu(told["selection"])
-            elif "key" in told:
-                handle_key(self, told["key"])
-        except Exception as error:
-            self.show_error(error)
+    def undo(self) -> None:
+        """Revert the last click, method call or cell that changed the session."""
+        self.controller.undo()
+
+    def redo(self) -> None:
+        """Reapply what `undo` reverted."""
+        self.controller.redo()
+
+    def why(self, name: str) -> None:
+        """Show above the diagram why the resource or node `name` is in its current state, unless `hidden` is set."""
+        self.controller.explain(name)
+
+    def open(self, session: Session, *, note: str = "") -> None:
+        """Show another session and discard the predictions.
+
+        The autosave file of the current session is kept under another name. Notebook variables that hold the current
+        session are rebound to the new one.
+
+        Parameters
+        ----------
+        session : Session
+            The session to show. It may have other nodes.
+        note : str, optional
+            The text for the log below the diagram.
+        """
+        self.controller.open(session, note=note)
 
     def predictions(self) -> pd.DataFrame:
-        """All revealed predictions as a pandas table, one row each; times in simulated seconds."""
-        return self.prediction_log.to_frame()
+        """Return the predictions that have been revealed.
 
-    def open(self, session: Session, *, own: ImportedConfig | None = None, note: str = "") -> None:
-        """Show another session; the file of the present one is first copied to another name, if sessions are saved."""
-        if self.autosave:
-            self.autosave.archive()
-        self.prediction_log.reset()
-        self.imported_config = own
-        self.replace_branches(
-            BranchSet(session, self.lang), note or translate("keep.opened", self.lang, count=len(session.history))
-        )
+        Returns
+        -------
+        pandas.DataFrame
+            One row per prediction. `predicted_at`, `revealed_at`: simulated seconds. `kind`: "where", "fail_count" or
+            "online". `resource`, `node`: its subject. `answer`, `truth`: the predicted and the actual value. `hit`:
+            whether the prediction was right.
+        """
+        return self.controller.prediction_log.to_frame()
 
-    def _predicted(self) -> None:
-        if self.autosave:
-            self.autosave.save()
-
-    def replace_branches(self, branches: BranchSet, note: str = "") -> None:
-        """Continue with other branches, and rebind the notebook's variables that held the session."""
-        before = self.session
-        super().replace_branches(branches, note)
-        rebind_variables(before, self.session)
-
-    def _moved_in(self) -> None:
-        self.player.stop()
-        self.outage_search.close()
-        old = (self.toolbar.widget, self.advanced_controls.widget)
-        self._build()
-        self._arrange()
-        for widget in old:
-            dispose(widget)
-
-    def _take(self, branch: Session) -> None:
-        super()._take(branch)
-        kernel.use(branch, self)
-        if self.autosave:
-            self.autosave.watch_branches()
-
-    # -- showing ----------------------------------------------------------------------------------------------------
-
-    @property
-    def is_stale(self) -> bool:
-        """Whether the session has changed since the Board was last refreshed."""
-        return self._shown is not self.session.world
-
-    @property
-    def visible(self) -> bool:
-        """Whether the Board is on the screen or near it, as last reported by the page."""
-        return bool(self._listener.visible)
-
-    def _came_into_sight(self) -> None:
-        if self.visible and self.is_stale:
-            self.refresh()
-
-    def show_progress(self) -> None:
-        """Show the first frame of a step while the rest of it is still being computed."""
-        if self.advanced_controls.opened and kernel.CURRENT.in_cell:
-            self._listener.scroll_to(
-                ".hasim-live", beside=True
-            )  # whoever runs a cell looks at the picture, not at the rest
-        if not self._hidden:
-            with suppress(Exception):  # an error must not stop the step; `refresh` reports it
-                self.animator.show_first_frame(self.session, self.title)
-
-    def refresh(self) -> None:
-        """Show the present state of the session, and what happened since the last refresh."""
-        self.player.interrupt()
-        update_traits(self._note, value=render_lecture_note(self.lecture.note))
-        update_traits(self._log, value=render_log(self.lang, self.outcome, hidden=self._hidden))
-        self.explanation_card.refresh()
-        self.outage_search.refresh()
-        self.toolbar.refresh(hidden=self._hidden)
-        self.advanced_controls.refresh()
-        self._lecture_bar.refresh()
-        self._film()
-        self._shown = self.session.world
-        if self._autosave_bar:
-            self._autosave_bar.refresh()
-        DOCK.show(self)
-        kernel.schedule_refresh(self)
-
-    def _film(self) -> None:
-        """Play the film of the new steps or, while the picture is hidden, keep the old one under a question."""
-        try:
-            if self._hidden:
-                self.animator.show_question(translate("teach.veil", self.lang))
-            else:
-                self.animator.show(self.session, self.title)
-        except Exception as error:
-            self.animator.show_message(self.session, self.title, self.fault_of_ours(error))
+    def _on_refresh(self, _: object) -> None:
+        DOCK.show(self.view)
+        kernel.schedule_refresh()
 
     def _ipython_display_(self) -> None:
-        DOCK.add(self)
+        view = self.view
+        DOCK.add(view)
         text = translate("live.beside", self.lang)
-        view = {"version_major": 2, "version_minor": 0, "model_id": self.widget.model_id}
-        seat = {"key": self.name, "cell": self.cell, "lang": self.lang, "text": text}
+        model = {"version_major": 2, "version_minor": 0, "model_id": view.widget.model_id}
+        placeholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
         display_output(
-            {PLACEHOLDER_MIME_TYPE: seat, "application/vnd.jupyter.widget-view+json": view, "text/plain": text}
+            {PLACEHOLDER_MIME_TYPE: placeholder, "application/vnd.jupyter.widget-view+json": model, "text/plain": text}
         )

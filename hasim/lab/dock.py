@@ -7,7 +7,7 @@ output of its cell.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from weakref import WeakValueDictionary
 
 from comm import create_comm
@@ -15,9 +15,7 @@ from IPython.core.getipython import get_ipython
 
 from hasim.i18n import translate
 from hasim.lab import kernel
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
+from hasim.lab.board_view import BoardView
 
 COMM_TARGET = "hasim.stage"
 """The name of the comm, which the page listens for."""
@@ -29,36 +27,38 @@ class BoardDock:
     """The Boards of this kernel, and which of them is in front: the one that was used last."""
 
     def __init__(self) -> None:
-        self._boards: WeakValueDictionary[str, Board] = WeakValueDictionary()
+        self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
         self._comm: Any = None
         self.resuming = False
         """Whether Boards that are created resume the saved session of their cell."""
 
-    def add(self, board: Board) -> None:
+    def add(self, view: BoardView) -> None:
         """Add a Board in front. It replaces a Board of the same title, which comes from an earlier run of its cell."""
-        for key, other in list(self._boards.items()):
-            if other is not board and other.title == board.title:
-                del self._boards[key]
-        self._boards[board.name] = board
-        self._bring_to_front(board)
+        for key, other in list(self._views.items()):
+            if other is not view and other.title == view.title:
+                del self._views[key]
+        self._views[view.name] = view
+        self._bring_to_front(view)
 
-    def show(self, board: Board) -> None:
+    def show(self, view: BoardView) -> None:
         """Bring a Board that was used to the front, unless it was replaced or merely follows the one in front."""
-        front = self._boards.get(self._front)
-        follows = front is not None and front.session is board.session and not front.is_stale
-        if board.name in self._boards and not follows:
-            self._bring_to_front(board)
+        front = self._views.get(self._front)
+        follows = (
+            front is not None and front.controller.session is view.controller.session and not front.controller.is_stale
+        )
+        if view.name in self._views and not follows:
+            self._bring_to_front(view)
 
-    def activate(self, board: Board) -> None:
+    def activate(self, view: BoardView) -> None:
         """Bring the Board that the learner has chosen to the front, and let the cells work on its session."""
-        if board.name in self._boards:
-            kernel.use(board.session, board)
-            self._bring_to_front(board)
+        if view.name in self._views:
+            kernel.activate(view)
+            self._bring_to_front(view)
 
-    def _bring_to_front(self, board: Board) -> None:
-        if self._front != board.name:
-            self._front = board.name
+    def _bring_to_front(self, view: BoardView) -> None:
+        if self._front != view.name:
+            self._front = view.name
             self.send_state()
 
     def get_state(self) -> dict[str, Any]:
@@ -67,17 +67,17 @@ class BoardDock:
                 "key": key,
                 "title": self._get_tab_title(each),
                 "model": each.widget.model_id,
-                "lang": each.lang,
-                "cell": each.cell,
+                "lang": each.controller.lang,
+                "cell": each.cell_id,
             }
-            for key, each in self._boards.items()
+            for key, each in self._views.items()
         ]
-        front = self._boards.get(self._front)
-        return {"boards": boards, "front": self._front, "large": front is not None and front.large}
+        front = self._views.get(self._front)
+        return {"boards": boards, "front": self._front, "large": front is not None and front.controller.large}
 
-    def _get_tab_title(self, board: Board) -> str:
+    def _get_tab_title(self, view: BoardView) -> str:
         """What the tab of a Board says; the lessons call their session `session`, which tells a learner nothing."""
-        return translate("live.lesson", board.lang) if board.title == "session" else board.title
+        return translate("live.lesson", view.controller.lang) if view.title == "session" else view.title
 
     def send_state(self) -> None:
         """Send the list of Boards to the page; does nothing outside of a notebook."""
@@ -92,9 +92,9 @@ class BoardDock:
 
     def _on_message(self, message: dict[str, Any]) -> None:
         """Choose the Board whose tab was clicked, or send the list of Boards to a page that was just opened."""
-        board = self._boards.get(message["content"]["data"].get("chosen", ""))
-        if board is not None:
-            self.activate(board)
+        view = self._views.get(message["content"]["data"].get("chosen", ""))
+        if view is not None:
+            self.activate(view)
         else:
             self.send_state()
 
@@ -104,15 +104,3 @@ class BoardDock:
 
 DOCK = BoardDock()
 """The Boards of this kernel."""
-
-
-def find_variable_name(session: object, otherwise: str) -> str:
-    """The name of the notebook's variable that holds a session, or `otherwise` if there is none."""
-    names = getattr(get_ipython(), "user_ns", {})
-    return next((name for name, value in names.items() if value is session and name[0] != "_"), otherwise)
-
-
-def rebind_variables(before: object, now: object) -> None:
-    """Assign `now` to all variables of the notebook that hold `before`."""
-    names = getattr(get_ipython(), "user_ns", {})
-    names.update({name: now for name, value in names.items() if value is before and name[0] != "_"})

@@ -14,7 +14,7 @@ from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
 _numbers = count(1)
-TRUTH = "[(b.title, b.session.world.time) for b in [__import__('hasim.lab.kernel').lab.current.CURRENT.board] if b]"
+TRUTH = "[(v.title, v.controller.session.world.time) for v in [__import__('hasim').lab.kernel.CURRENT.view] if v]"
 """Asks the kernel which Board speaks for the notebook, and which moment it is there."""
 
 SHOWN = """() => {

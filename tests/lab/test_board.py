@@ -35,10 +35,10 @@ def test_three_kills_fail_over_and_each_undo_takes_one_back(board: Board) -> Non
 
 def test_every_click_shows_its_command(board: Board) -> None:
     board.kill("httpd", "node1")
-    assert board.outcome.lines == ["[root@node1 ~]# pkill -9 -x httpd"]
+    assert board.controller.outcome.lines == ["[root@node1 ~]# pkill -9 -x httpd"]
     board.cleanup("httpd")
-    assert board.outcome.lines == ["[root@node1 ~]# crm resource cleanup httpd"]
-    assert "Cleaned up httpd on node1" in board.outcome.printed
+    assert board.controller.outcome.lines == ["[root@node1 ~]# crm resource cleanup httpd"]
+    assert "Cleaned up httpd on node1" in board.controller.outcome.printed
     assert board.session.view().failcounts == {}  # type: ignore[union-attr]
 
 
@@ -69,23 +69,23 @@ def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
 
 
 def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None:
-    board.controls._auto.value = False
+    board.view.advanced_controls.controls._auto.value = False
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
     assert get_items(board)["node1"]["httpd"] == "dead, not noticed yet"
     before = board.session.time
     board.step()
-    assert "connection refused" in board.outcome.printed
+    assert "connection refused" in board.controller.outcome.printed
     board.step()
     assert board.session.time > before
-    assert board.outcome.printed.startswith("monitor of httpd on node1: not running")
+    assert board.controller.outcome.printed.startswith("monitor of httpd on node1: not running")
     board.settle()
     assert where(board, "httpd") == ["node1"]
 
 
 def test_reset_asks_first_and_goes_back_to_the_beginning(board: Board) -> None:
     board.standby("node1")
-    controls = board.controls
+    controls = board.view.advanced_controls.controls
     controls._tools["reset"].click()
     assert "all 2 steps" in controls._question.value
     assert controls._confirmation.layout.display is None
@@ -96,36 +96,49 @@ def test_reset_asks_first_and_goes_back_to_the_beginning(board: Board) -> None:
     assert where(board, "httpd") == ["node1"]
 
 
-def test_an_error_is_shown_and_not_swallowed(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_is_shown_and_its_traceback_logged(
+    board: Board, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
     def broken(node: str, **options: object) -> None:
         raise RuntimeError("the model stumbled")
 
     monkeypatch.setattr(board.session, "standby", broken)
     board.standby("node1")
-    assert "RuntimeError: the model stumbled" in board._log.value
-    assert 'role="alert"' in board._log.value
+    assert "RuntimeError: the model stumbled" in board.view._log.value
+    assert 'role="alert"' in board.view._log.value
+    assert "in broken" in caplog.text
+
+
+def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
+    old_toolbar = board.view.toolbar
+    board.view.drawer.open("events")
+    board.open(Session.from_config("primitive app Dummy", nodes=["a", "b"]))
+    assert (board.controller.expanded, board.controller.panel) == (False, "")
+    assert board.view.toolbar._node.options == ("a", "b")
+    assert old_toolbar._selected == "httpd"  # It no longer observes the controller.
+    assert board.view.outage_search.button.comm is not None
 
 
 def test_without_a_cluster_the_verbs_say_so() -> None:
     board = Board(Session("bare", dialect="1.1"))
     with pytest.raises(ValueError, match="not running on any node"):
         board.standby("node1")
-    assert "not running on any node" in board.outcome.error
+    assert "not running on any node" in board.controller.outcome.error
     assert get_items(board) == {"node1": {}, "node2": {}}
 
 
 def test_a_session_moved_by_other_means_is_followed_after_the_cell(board: Board) -> None:
     board.session.run("node1", "crm node standby node1")
     board.session.settle()
-    assert board.is_stale
+    assert board.controller.is_stale
     shell.post_run_cell()
-    assert not board.is_stale
+    assert not board.controller.is_stale
     assert "httpd" in get_items(board)["node2"]
 
 
 def test_looking_leaves_no_trace(board: Board) -> None:
     before = board.session.world
-    board.refresh()
+    board.controller.refresh()
     assert board.session.world is before
     assert board.session.history == ()
 
@@ -145,28 +158,28 @@ def test_clicks_make_no_new_widgets(board: Board) -> None:
 def test_rejected_verb_raises_in_python_and_is_logged_after_a_click(board: Board) -> None:
     with pytest.raises(ValueError, match="Did you mean 'web'"):
         board.kill("wbe", "a")
-    board.toolbar._node.value = "node1"
-    board.toolbar._on_move()
-    assert "crm resource move web node1" in board._log.value
+    board.view.toolbar._node.value = "node1"
+    board.view.toolbar._on_move()
+    assert "crm resource move web node1" in board.view._log.value
     assert board.session.history == ()
 
 
 def test_fault_accepts_power_off(board: Board) -> None:
     board.fault("power-off", node="node1")
-    assert (board.outcome.error, where(board, "httpd")) == ("", ["node2"])
+    assert (board.controller.outcome.error, where(board, "httpd")) == ("", ["node2"])
 
 
-def test_first_frame_is_shown_before_settling(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_first_frame_is_shown_before_settling(board: Board) -> None:
     frames: list[list[str]] = []
-    monkeypatch.setattr(board, "begin", lambda: frames.append(where(board, "httpd")))
-    assert board.toolbar._selected == "httpd"
-    board.toolbar._kill.click()
+    board.controller.observe(lambda _: frames.append(where(board, "httpd")), "progress")
+    assert board.view.toolbar._selected == "httpd"
+    board.view.toolbar._kill.click()
     assert (frames, where(board, "httpd")) == ([[]], ["node1"])
 
 
 def test_toolbar_does_not_default_to_a_fence_device() -> None:
     text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
-    actions = Board(Session.from_config(text)).toolbar
+    actions = Board(Session.from_config(text)).view.toolbar
     assert (actions._selected, actions._kill.disabled) == ("app", False)
 
 
@@ -181,6 +194,6 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
 def test_move_button_forces_only_where_it_helps(board: Board, command: str, node: str, is_forced: bool) -> None:
     board.session.run("node1", command)
     board.session.settle()
-    board.toolbar._on_move()
+    board.view.toolbar._on_move()
     assert board.session.running()["httpd"] == [node]
     assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced

@@ -15,7 +15,7 @@ from hasim.session import Session
 @pytest.fixture(autouse=True)
 def _no_others(monkeypatch: pytest.MonkeyPatch) -> None:
     """Boards of other tests may still be about, and behind."""
-    monkeypatch.setattr(kernel, "BOARDS", WeakSet())
+    monkeypatch.setattr(kernel, "VIEWS", WeakSet())
 
 
 def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
@@ -43,7 +43,7 @@ def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
         await asyncio.sleep(0)
 
     asyncio.run(click())
-    assert not old.is_stale
+    assert not old.controller.is_stale
     news = DOCK.get_state()
     assert news["front"] == new.name
     assert [each["key"] for each in news["boards"] if each["title"] == "same"] == [new.name]
@@ -59,4 +59,4 @@ def test_of_two_boards_of_a_session_the_one_that_was_clicked_is_in_front(start: 
 
     for board in (one, other, one):
         asyncio.run(click(board))
-        assert DOCK.get_state()["front"] == board.name
+        assert DOCK.get_state()["front"] == board.view.name

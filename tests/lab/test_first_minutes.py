@@ -8,7 +8,7 @@ import pytest
 from scripts import browser
 from tests.lab.journey import Journey
 
-TOLD = "sum(each.pause for each in board.reel.film.frames[:-1]) / 1000 if 'board' in dir() else 0"
+TOLD = "sum(each.pause for each in board.view.animator.animation.frames[:-1]) / 1000 if 'board' in dir() else 0"
 """Asks the kernel how many seconds its last film takes."""
 
 

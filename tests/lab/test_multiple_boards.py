@@ -8,7 +8,7 @@ import pytest
 from ipywidgets.widgets import widget
 
 from hasim.cib.cache import clear_identity_caches
-from hasim.lab import Board, kernel
+from hasim.lab import Board, kernel, use
 from hasim.session import Session
 
 
@@ -17,7 +17,7 @@ def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     made = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
     for number, board in enumerate(made):
-        board.cluster_widget.observe(lambda _, number=number: changed.append(number), "view_data")
+        board.view.cluster_widget.observe(lambda _, number=number: changed.append(number), "view_data")
     return made, changed
 
 
@@ -35,7 +35,7 @@ def test_a_click_refreshes_its_own_board_only(start: Session) -> None:
 def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Session) -> None:
     session = start.fork("")
     made, changed = boards([session] * 3)
-    made[2]._listener.visible = False
+    made[2].view._listener.visible = False
 
     async def click() -> None:
         made[0].standby("node1")
@@ -44,21 +44,21 @@ def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Sess
 
     asyncio.run(click())
     assert set(changed) == {0, 1}
-    made[2]._listener.visible = True
+    made[2].view._listener.visible = True
     assert set(changed) == {0, 1, 2}
 
 
 def test_a_board_that_nobody_has_is_forgotten(start: Session) -> None:
     gc.collect()
-    before = len(kernel.BOARDS)
+    before = len(kernel.VIEWS)
     made, _ = boards([start.fork("")])
-    assert len(kernel.BOARDS) == before + 1
+    assert len(kernel.VIEWS) == before + 1
     for each in made:
         each.widget.close_all()
-    kernel.use(start)
+    use(start)
     del made, each
     gc.collect()
-    assert len(kernel.BOARDS) <= before + 1
+    assert len(kernel.VIEWS) <= before + 1
 
 
 @pytest.mark.slow
@@ -67,7 +67,7 @@ def test_hundreds_of_clicks_leave_nothing_behind(board: Board) -> None:
 
     def clicks(count: int) -> tuple[int, int]:
         for panel in islice(cycle(("", "travel", "compare", "teach", "why")), count // 2):
-            board.drawer.open(panel)
+            board.view.drawer.open(panel)
             board.kill("httpd", "node1")
             board.undo()
         clear_identity_caches()  # They are bounded, but how full they are depends on the preceding tests.

@@ -70,7 +70,7 @@ class NotebookVerifier:
         shell.events.register("post_run_cell", self._collect)
 
     def _collect(self, _: object) -> None:
-        candidates = [*self._shell.user_ns.values(), *(board.session for board in kernel.BOARDS)]
+        candidates = [*self._shell.user_ns.values(), *(view.controller.session for view in kernel.VIEWS)]
         for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
             session.timeline()  # Forks share the samples.
             cursor = session.fork()
@@ -80,7 +80,7 @@ class NotebookVerifier:
                     self._states[id(cursor.world)] = cursor.fork()
 
     def verify(self) -> None:
-        assert self._states or not kernel.BOARDS
+        assert self._states or not kernel.VIEWS
         gc.freeze()  # Discarded figures trigger full collections, which would traverse all states.
         for session in self._states.values():
             assert_plots_match(session)

@@ -99,7 +99,7 @@ class ExercisePanel:
         self.exercise, self.lang, self.feedback = exercise, lang, feedback
         name = exercise.title.render(lang).partition(":")[0]
         self.board = Board(exercise.setup.create_session(lang, exercise.name), lang=lang, title=name)
-        self.board.outage_search.disable()
+        self.board.view.outage_search.disable()
         self._answers = self._create_choices() if isinstance(exercise, QuizExercise) else None
         resumed = self._resume()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
@@ -125,7 +125,7 @@ class ExercisePanel:
 
     def _resume(self) -> bool:
         """Restore the autosaved session and return whether it contains earlier work."""
-        autosave = self.board.autosave
+        autosave = self.board.controller.autosave
         if (
             autosave is not None
             and autosave.resumable is not None
@@ -156,12 +156,10 @@ class ExercisePanel:
     def _handle_click(self, callback: Callable[[], object]) -> None:
         """Activate this Board and run `callback`, displaying errors that ipywidgets would swallow."""
         try:
-            DOCK.activate(self.board)
+            DOCK.activate(self.board.view)
             callback()
         except Exception as error:
-            self._set_html(
-                render_line(translate("board.error", self.lang, error=f"{type(error).__name__}: {error}"), OPEN)
-            )
+            self._set_html(render_line(self.board.controller.handle_error(error), OPEN))
 
     def _on_answer(self, answer: str) -> None:
         # Store the answer in the session header for grading.
@@ -197,7 +195,7 @@ class ExercisePanel:
             with self.session.undo_group():
                 for entry in self.exercise.inputs:
                     self.session.apply(entry)
-            self.board.show_outcome(self.board.outcome)
+            self.board.controller.refresh()
 
     def restart(self) -> None:
         """Rewind to the initial state and clear the answer."""
@@ -216,7 +214,7 @@ class ExercisePanel:
         self._clear_result()
 
     def _rewind(self) -> None:
-        self.board.seek(0)
+        self.board.controller.seek(0)
 
     def _show(self, remark: str = "") -> None:
         result = self.result or ExerciseResult(None)

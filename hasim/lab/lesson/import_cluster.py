@@ -25,11 +25,11 @@ class ClusterImportPanel:
     def _open(self, imported: ImportedConfig) -> None:
         session = imported.create_session(self.lang)
         if self.board is not None:
-            self.board.open(session, own=imported)
+            self.board.controller.open(session, imported_config=imported)
             return
         self.board = Board(session, lang=self.lang)
-        self.board.imported_config = imported
-        self.widget.children = (self.box.widget, self.board.widget)
+        self.board.controller.imported_config = imported
+        self.widget.children = (self.box.widget, self.board.view.widget)
 
     def _ipython_display_(self) -> None:
         display_output(self.widget)

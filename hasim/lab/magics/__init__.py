@@ -1,1 +1,1 @@
-"""The magics package."""
+"""The cell magics, their tab completion, and the figure that ends a cell."""

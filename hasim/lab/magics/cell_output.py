@@ -62,15 +62,15 @@ def render_overview(session: Session, lang: str) -> RenderedPlot:
 
 def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
     """The sessions of the newest Boards, refreshed, or the one that is used without a Board."""
-    for board in dict.fromkeys(kernel.CURRENT.boards.values()):
-        if board.is_stale:
-            board.refresh()
-        if board.hidden:
-            board.animator.finish()
+    for view in dict.fromkeys(kernel.CURRENT.views_by_session.values()):
+        if view.controller.is_stale:
+            view.controller.refresh()
+        if view.controller.hidden:
+            view.animator.finish()
         else:
-            yield board.session, board.animator
+            yield view.controller.session, view.animator
     session = kernel.CURRENT.session
-    if session is not None and kernel.CURRENT.board is None:
+    if session is not None and kernel.CURRENT.view is None:
         reel = _boardless_animators.setdefault(session.lang, ClusterAnimator(None, session.lang))
         reel.show(session, "")
         yield session, reel

@@ -22,7 +22,7 @@ from hasim.course.question import NOWHERE, SEVERAL, ClusterQuestion, format_answ
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import display_output, get_cell_id
+from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
 from hasim.views.configuration import list_primitives
 from hasim.views.palette import LIGHT
@@ -74,8 +74,8 @@ def predict(line: str, cell: str) -> None:
     Traceback (most recent call last):
     IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE...
     """
-    board = kernel.CURRENT.board
-    if board is None:
+    view = kernel.CURRENT.view
+    if view is None:
         kernel.get_session()  # Raises if there is no session either.
     match line.split():
         case ["where", resource]:
@@ -115,9 +115,9 @@ def run_pending_cell(_: object = None) -> None:
 
 def _run(cell: str) -> None:
     shell: Any = get_ipython()
-    in_cell = kernel.CURRENT.in_cell
+    in_cell = CELL.is_running
     shell.run_cell(cell, store_history=False)
-    kernel.CURRENT.in_cell = in_cell
+    CELL.is_running = in_cell
 
 
 def format_question(question: ClusterQuestion, lang: str) -> str:
@@ -159,11 +159,12 @@ class PredictionPrompt:
 
     def __init__(self, question: ClusterQuestion, cell: str) -> None:
         self._question, self._cell = question, cell
-        board = kernel.CURRENT.board
-        assert board is not None
-        self._board, self._lang = board, board.lang
+        view = kernel.CURRENT.view
+        assert view is not None
+        controller = view.controller
+        self._view, self._controller, self._lang = view, controller, controller.lang
         text = format_question(question, self._lang)
-        choices = list_choices(question, board.session.nodes, self._lang, is_clone=self._is_clone())
+        choices = list_choices(question, controller.session.nodes, self._lang, is_clone=self._is_clone())
         self.result_id = uuid4().hex
         self.cell_id = get_cell_id()
         """The id of the notebook's cell that asks, "" where that is not known."""
@@ -178,7 +179,7 @@ class PredictionPrompt:
 
     def _is_clone(self) -> bool:
         """Return whether the resource is part of a clone."""
-        cib = self._board.session.cib()
+        cib = self._controller.session.cib()
         primitives = list_primitives(cib) if cib else []
         return any(
             primitive.id == self._question.resource and any(parent.tag == "clone" for parent in primitive.parents)
@@ -198,16 +199,16 @@ class PredictionPrompt:
         update_traits(self._verdict, value="")
         for choice in self._buttons.values():
             update_traits(choice, disabled=True)
-        board, log = self._board, self._board.prediction_log
-        prediction = Prediction(self._question, answer, board.session.time)
+        controller, log = self._controller, self._controller.prediction_log
+        prediction = Prediction(self._question, answer, controller.session.time)
         if answer:
             update_traits(self._buttons[answer], button_style="primary")
             log.add(prediction)
         with self._out, mirror_results(self.result_id):
             _run(self._cell)
         if answer:
-            log.reveal(board.session)
-        update_traits(self._verdict, value=self._render_verdict(prediction.grade(board.session)))
+            log.reveal(controller.session)
+        update_traits(self._verdict, value=self._render_verdict(prediction.grade(controller.session)))
 
     def _render_verdict(self, result: GradedPrediction) -> str:
         answer = result.prediction.answer
@@ -215,11 +216,13 @@ class PredictionPrompt:
             key, edge = "predict.passed" if result.truth else "check.no_cluster", OPEN
         elif result.hit:
             key, edge = "predict.right", RIGHT
-        elif result.prediction.is_tied(self._board.session):
+        elif result.prediction.is_tied(self._controller.session):
             key, edge = "predict.as_good", RIGHT
         else:
             key, edge = "predict.wrong", WRONG
         text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
         style = f"border-left:4px solid {edge};padding:4px 10px"
-        film = f'class="hasim-result" data-hasim-animation="{self._board.cluster_widget.view_data.get("animation_id", "")}"'
+        film = (
+            f'class="hasim-result" data-hasim-animation="{self._view.cluster_widget.view_data.get("animation_id", "")}"'
+        )
         return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

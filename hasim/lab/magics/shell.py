@@ -10,12 +10,33 @@ from hasim.lab import kernel
 from hasim.lab.magics import cell_output, completion
 from hasim.lab.model.shell_input import split_commands
 from hasim.lab.model.user_actions import StepOutcome, format_prompt
+from hasim.lab.notebook import CELL
 from hasim.linux.programs.registry import lookup
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.session import Session
 
 ON_USAGE = "%%on NODE ..."
 WRITE_USAGE = "%%write NODE ... /PATH"
+
+
+def use(session: Session) -> None:
+    """Make the cell magics use a session that has no Board.
+
+    Creating a `Board` does this for its own session.
+
+    Parameters
+    ----------
+    session : Session
+        The session on whose nodes ``%%on`` and ``%%write`` operate.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> from hasim.lab import use
+    >>> use(Session("tutorial"))
+    """
+    kernel.CURRENT.session, kernel.CURRENT.view = session, None
+    register_magics()
 
 
 def register_magics() -> None:
@@ -41,7 +62,7 @@ def predict(line: str, cell: str) -> None:
 def pre_run_cell(_: object = None) -> None:
     """Called before each cell, so that everything that the cell does is one film."""
     with RENDER_LOCK:  # Wait until the side panel has restored rcParams.
-        kernel.CURRENT.in_cell = True
+        CELL.is_running = True
 
 
 def post_run_cell(result: Any = None) -> None:
@@ -52,7 +73,7 @@ def post_run_cell(result: Any = None) -> None:
         if result is not None and result.error_before_exec is not None:
             _suggest_on_magic(result.info.raw_cell)
     finally:
-        kernel.CURRENT.in_cell = False
+        CELL.is_running = False
 
 
 def _suggest_on_magic(cell: str) -> None:
@@ -97,7 +118,8 @@ def on(line: str, cell: str) -> None:
             for command in split_commands(cell):
                 typed = format_prompt(session.world, node) + command
                 result = session.run(node, command)
-                kernel.show_progress()
+                if kernel.CURRENT.view is not None:
+                    kernel.CURRENT.view.controller.show_progress()
                 outcome.lines.append(typed)
                 answer = result.stdout + result.stderr
                 print(typed, answer, sep="\n", end="" if answer.endswith("\n") or not answer else "\n")
@@ -159,8 +181,8 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
 
 def _finish(outcome: StepOutcome) -> None:
     """Let the cluster settle as after a click, and show it on the Board."""
-    board = kernel.CURRENT.board
-    if board is None or board.auto:
+    view = kernel.CURRENT.view
+    if view is None or view.controller.auto:
         kernel.get_session().settle()
-    if board is not None:
-        board.show_outcome(outcome)
+    if view is not None:
+        view.controller.show_outcome(outcome)

@@ -1,1 +1,1 @@
-"""The model package."""
+"""The state and the commands of a Board. Nothing in this package imports ipywidgets."""

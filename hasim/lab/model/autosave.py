@@ -8,7 +8,8 @@ from weakref import WeakValueDictionary
 
 from hasim.i18n import translate
 from hasim.lab.model.branches import BranchSet
-from hasim.lab.model.controller import BoardController
+from hasim.lab.model.errors import report_error
+from hasim.lab.model.state import BoardState
 from hasim.session import ReplayError, Session, SessionError
 from hasim.session.autosave_journal import (
     LEARNER_KEYS,
@@ -45,10 +46,10 @@ class Autosave:
     learner. `stopped` is the reason why nothing can be saved, "" while saving works.
     """
 
-    def __init__(self, board: BoardController, path: str, predictions: Predictions) -> None:
-        self._board = board
+    def __init__(self, state: BoardState, path: str, predictions: Predictions) -> None:
+        self._state = state
         self._predictions = predictions
-        self._lang = board.lang
+        self._lang = state.lang
         self.journal = AutosaveJournal(path)
         self.resumable: JournalContents | None = None
         self.messages: list[str] = []
@@ -65,7 +66,7 @@ class Autosave:
     @property
     def has_other_start(self) -> bool:
         """Whether the earlier session has a different starting point from the one on the Board."""
-        return self.resumable is not None and not has_same_start(self.resumable.header, self._board.session.header)
+        return self.resumable is not None and not has_same_start(self.resumable.header, self._state.session.header)
 
     @property
     def file_name(self) -> str:
@@ -101,7 +102,7 @@ class Autosave:
 
     def watch_branches(self) -> None:
         """Save the Board's present branches and watch them; needed after a fork or a switch."""
-        sessions = list(self._board.branches.sessions.values())
+        sessions = list(self._state.branches.sessions.values())
         self.close()
         self._watched = sessions
         for session in sessions:
@@ -117,7 +118,7 @@ class Autosave:
     def save(self) -> None:
         """Save the session after an input was done, undone or redone, unless the file has the same inputs and more."""
         now = replace(
-            build_saved_state(self._board.branches, self._board.session.header), predictions=self._predictions.to_json()
+            build_saved_state(self._state.branches, self._state.session.header), predictions=self._predictions.to_json()
         )
         if self.resumable is not None:
             if is_prefix_of(now, self.resumable):
@@ -164,7 +165,7 @@ class Autosave:
         if found is None:
             return
         try:
-            head = {**found.header, "lang": self._board.session.lang}
+            head = {**found.header, "lang": self._state.session.lang}
             branches = restore_branches(found, head, self._lang, progress)
         except ReplayError as error:  # as after an upgrade: resume what can be replayed
             self._set_aside("keep.aside.part", error=error, count=len(error.partial_session.history))
@@ -172,6 +173,7 @@ class Autosave:
                 {found.current_name: error.partial_session}, found.current_name, self._lang
             )
         except Exception as error:  # the file must survive, and the Board must work
+            report_error(error)
             self._set_aside("keep.aside.broken", error=error)
             return
         if found.is_truncated:
@@ -179,7 +181,7 @@ class Autosave:
         self.messages += describe_replay_mismatch(branches.current, self._lang)
         self._written = True
         self._predictions.load_json(list(found.predictions))
-        self._board.replace_branches(branches)
+        self._state.replace_branches(branches)
 
     def decline_resume(self) -> None:
         """Decline the earlier session, which stays in a file of its own."""

@@ -12,6 +12,7 @@ from hasim.analysis.diagnosis import TraceDiagnoser
 from hasim.analysis.outage_report import ExplainedFinding
 from hasim.analysis.outage_search import rank_findings
 from hasim.analysis.trace_search import FaultTrace
+from hasim.lab.model.errors import report_error
 from hasim.lab.model.playback import PlaybackLoop
 from hasim.session import Session
 
@@ -38,14 +39,14 @@ class BackgroundSearch:
         """The copy; the findings happen to it."""
         self.analysis: OutageSearch | None = None
         self.is_finished = False
-        self.error: Exception | None = None
+        self.error = ""
         self._lang, self._changed = lang, changed
         self._explained: dict[object, ExplainedFinding] = {}
         self._mitigated: set[object] = set()
         self._steps = self._iter_steps()
         self._remaining_seconds = 0.0
-        self._player = PlaybackLoop(changed)
-        self._player.interval = PAUSE
+        self._player = PlaybackLoop(PAUSE)
+        self._player.observe(lambda _: changed(), "playing")
 
     @property
     def is_running(self) -> bool:
@@ -76,7 +77,7 @@ class BackgroundSearch:
         except StopIteration:
             self.is_finished = True
         except Exception as error:  # it stands where the findings do
-            self.is_finished, self.error = True, error
+            self.is_finished, self.error = True, report_error(error)
 
     # -- what is found ----------------------------------------------------------------------------------------------
 

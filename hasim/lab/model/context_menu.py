@@ -3,17 +3,14 @@
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
 
 from hasim.cib import Cib
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import list_killable, list_movable
 from hasim.linux.storage.disks import SHARED, get_parent_disk
 from hasim.views.configuration import list_primitives
 from hasim.views.selection import Selection
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +22,7 @@ class MenuItem:
     action: Callable[[], None]
 
 
-def list_menu_items(board: "Board", pick: Selection) -> list[MenuItem]:
+def list_menu_items(controller: BoardController, pick: Selection) -> list[MenuItem]:
     """The actions that are possible for a selection; none if it does not exist any more."""
     made: dict[str, Callable[..., Iterator[MenuItem]]]
     made = {
@@ -34,113 +31,113 @@ def list_menu_items(board: "Board", pick: Selection) -> list[MenuItem]:
         "host": _iter_host_items,
         "link": _iter_link_items,
     }
-    return list(made[pick.kind](board, *pick.names))
+    return list(made[pick.kind](controller, *pick.names))
 
 
-def format_menu_title(board: "Board", pick: Selection) -> str:
+def format_menu_title(controller: BoardController, pick: Selection) -> str:
     """The selection in words, as the title of its menu."""
     if pick.kind == "link":
-        return translate("pick.link", board.lang, one=pick.names[0], other=pick.names[1])
+        return translate("pick.link", controller.lang, one=pick.names[0], other=pick.names[1])
     if pick.kind == "resource" and len(pick.names) == 2:
-        return translate("pick.resource", board.lang, resource=pick.names[0], node=pick.names[1])
+        return translate("pick.resource", controller.lang, resource=pick.names[0], node=pick.names[1])
     return pick.names[0]
 
 
-def _iter_node_items(board: "Board", node: str) -> Iterator[MenuItem]:
-    session, lang = board.session, board.lang
+def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
+    session, lang = controller.session, controller.lang
     if node not in session.machines:
         return
-    yield from _iter_machine_items(board, node)
+    yield from _iter_machine_items(controller, node)
     if session.view() is not None:
-        yield MenuItem("why", translate("panel.why", lang), lambda: board.why(node))
+        yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))
 
 
-def _iter_machine_items(board: "Board", node: str) -> Iterator[MenuItem]:
+def _iter_machine_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
     """The actions on a machine."""
-    session, lang = board.session, board.lang
+    session, lang = controller.session, controller.lang
     if session.world.machines[node].power == "off":
-        yield MenuItem("power-on", translate("board.power_on", lang), lambda: board.power(node, True))
+        yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, True))
         return
     for resource in list_killable(session, node):
-        yield _create_kill_item(board, resource, node)
+        yield _create_kill_item(controller, resource, node)
     if session.world.stacks[node].sbd is not None:
-        yield MenuItem("freeze-sbd", translate("offer.freeze-sbd", lang), lambda: board.freeze_sbd(node))
+        yield MenuItem("freeze-sbd", translate("offer.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
     view = session.view()
     if view is not None and view.nodes.get(node) == "standby":
-        yield MenuItem("online", translate("board.online", lang), lambda: board.online(node))
+        yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
     elif view is not None:
-        yield MenuItem("standby", translate("board.standby", lang), lambda: board.standby(node))
-    yield MenuItem("power-off", translate("board.power_off", lang), lambda: board.power(node, False))
-    yield _create_fault_item(board, "broken", node=node)
+        yield MenuItem("standby", translate("board.standby", lang), lambda: controller.standby(node))
+    yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, False))
+    yield _create_fault_item(controller, "broken", node=node)
     for link, network in enumerate(session.world.network.links):
-        yield _create_fault_item(board, "plug" if node in network.unplugged else "unplug", link, node=node)
+        yield _create_fault_item(controller, "plug" if node in network.unplugged else "unplug", link, node=node)
     storage = session.world.storage
     for disk in sorted({get_parent_disk(place) for place in storage.volumes} & set(SHARED)):
         yield _create_fault_item(
-            board, "disk-found" if (node, disk) in storage.lost else "disk-lost", node=node, disk=disk
+            controller, "disk-found" if (node, disk) in storage.lost else "disk-lost", node=node, disk=disk
         )
 
 
-def _iter_resource_items(board: "Board", resource: str, node: str = "") -> Iterator[MenuItem]:
-    session, lang = board.session, board.lang
+def _iter_resource_items(controller: BoardController, resource: str, node: str = "") -> Iterator[MenuItem]:
+    session, lang = controller.session, controller.lang
     cib = session.cib()
     if cib is None or resource not in list_movable(session):
         return
-    yield MenuItem("why", translate("panel.why", lang), lambda: board.why(resource))
+    yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(resource))
     if node and resource in list_killable(session, node):
-        yield _create_kill_item(board, resource, node)
-    yield MenuItem("cleanup", translate("board.cleanup", lang), lambda: board.cleanup(resource))
+        yield _create_kill_item(controller, resource, node)
+    yield MenuItem("cleanup", translate("board.cleanup", lang), lambda: controller.cleanup(resource))
     whole = find_top_level_id(cib, resource)
     for target in session.nodes:
         if target != node:
-            yield from _iter_move_items(board, whole, target)
+            yield from _iter_move_items(controller, whole, target)
     if any(each.id.startswith("cli-") and each.get("rsc") == whole for each in cib.constraints.children):
-        yield MenuItem("unmove", translate("board.unmove", lang), lambda: board.unmove(whole))
+        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(whole))
 
 
-def _iter_move_items(board: "Board", resource: str, node: str) -> Iterator[MenuItem]:
+def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
     for key, force in (("move", False), ("force", True)):
-        label = translate(f"offer.{key}", board.lang, resource=resource, node=node)
-        yield MenuItem(f"{key}:{node}", label, partial(board.move, resource, node, force))
+        label = translate(f"offer.{key}", controller.lang, resource=resource, node=node)
+        yield MenuItem(f"{key}:{node}", label, partial(controller.move, resource, node, force))
 
 
-def _iter_host_items(board: "Board", host: str) -> Iterator[MenuItem]:
-    network = board.session.world.network
+def _iter_host_items(controller: BoardController, host: str) -> Iterator[MenuItem]:
+    network = controller.session.world.network
     if host in network.hosts:
-        yield _create_fault_item(board, "host-up" if host in network.down else "host-down", host=host)
-        for node in board.session.nodes:
-            yield _create_reachability_item(board, node, host)
+        yield _create_fault_item(controller, "host-up" if host in network.down else "host-down", host=host)
+        for node in controller.session.nodes:
+            yield _create_reachability_item(controller, node, host)
 
 
-def _iter_link_items(board: "Board", one: str, other: str) -> Iterator[MenuItem]:
-    session = board.session
+def _iter_link_items(controller: BoardController, one: str, other: str) -> Iterator[MenuItem]:
+    session = controller.session
     if other in session.world.network.hosts:
-        yield _create_reachability_item(board, one, other)
+        yield _create_reachability_item(controller, one, other)
         return
     for link, network in enumerate(session.world.network.links):
         cut = frozenset((one, other)) in network.cuts
-        yield _create_fault_item(board, "heal" if cut else "cut", link, between=[one, other])
+        yield _create_fault_item(controller, "heal" if cut else "cut", link, between=[one, other])
 
 
-def _create_kill_item(board: "Board", resource: str, node: str) -> MenuItem:
-    label = translate("board.kill", board.lang, resource=resource)
-    return MenuItem(f"kill:{resource}", label, lambda: board.kill(resource, node))
+def _create_kill_item(controller: BoardController, resource: str, node: str) -> MenuItem:
+    label = translate("board.kill", controller.lang, resource=resource)
+    return MenuItem(f"kill:{resource}", label, lambda: controller.kill(resource, node))
 
 
-def _create_reachability_item(board: "Board", node: str, host: str) -> MenuItem:
-    lost = (node, host) in board.session.world.network.unreachable
+def _create_reachability_item(controller: BoardController, node: str, host: str) -> MenuItem:
+    lost = (node, host) in controller.session.world.network.unreachable
     kind = "reachable" if lost else "unreachable"
-    label = translate(f"offer.{kind}", board.lang, node=node)
-    return MenuItem(f"{kind}:{node}", label, lambda: board.fault(kind, node=node, host=host))
+    label = translate(f"offer.{kind}", controller.lang, node=node)
+    return MenuItem(f"{kind}:{node}", label, lambda: controller.fault(kind, node=node, host=host))
 
 
-def _create_fault_item(board: "Board", kind: str, link: int = 0, **where: object) -> MenuItem:
+def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **where: object) -> MenuItem:
     """The offer of a fault; with the number 1 for ``link`` it is one in the second network."""
-    label = translate(f"panel.faults.{kind}", board.lang)
+    label = translate(f"panel.faults.{kind}", controller.lang)
     if not link:
-        return MenuItem(kind, label, lambda: board.fault(kind, **where))
-    label = translate("offer.second", board.lang, what=label)
-    return MenuItem(f"{kind}:{link}", label, lambda: board.fault(kind, link=link, **where))
+        return MenuItem(kind, label, lambda: controller.fault(kind, **where))
+    label = translate("offer.second", controller.lang, what=label)
+    return MenuItem(f"{kind}:{link}", label, lambda: controller.fault(kind, link=link, **where))
 
 
 def find_top_level_id(cib: Cib, resource: str) -> str:

@@ -1,43 +1,76 @@
-"""What a Board can do: one method for each verb, without widgets. `Board` adds the buttons and the pictures.
+"""The commands of a Board. Widgets call them and observe the resulting state."""
 
-Every verb goes through `step`, which shows errors, makes each click one Undo, and refreshes the Board.
-"""
+from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from contextlib import nullcontext, suppress
-from typing import Any
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
 
-from hasim.cib import Unsupported
 from hasim.course.notebooks import detect_command_language
+from hasim.course.predictions import PredictionLog
 from hasim.i18n import format_list, translate
-from hasim.lab.model.branches import BranchError, BranchSet
+from hasim.lab.model.autosave import Autosave
+from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.history import NotableEventIndex, can_split_wait, split_wait
+from hasim.lab.model.lecture import Lecture
+from hasim.lab.model.playback import PlaybackLoop, Tick
+from hasim.lab.model.state import BoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.pacemaker.event_text import describe_record
-from hasim.session import CommandResult, Session, SessionError, VerbError
-from hasim.session.autosave_journal import has_same_start
+from hasim.session import CommandResult, Session, SessionError
 from hasim.session.inputs import FaultAction, SessionInput
 
+if TYPE_CHECKING:
+    from hasim.importers import ImportedConfig
 
-class BoardController:
-    """The verbs on a session. `session` is the branch that is shown, `outcome` the log of the last step."""
+
+class BoardController(BoardState):
+    """Applies commands to the session, one undoable step each, and owns the lecture, predictions and autosave."""
 
     def __init__(self, session: Session, lang: str) -> None:
-        self.session = session
-        self.lang = lang
-        self.outcome = StepOutcome()
-        self.branches = BranchSet(session, lang)
-        self.notable_events = NotableEventIndex(lang)
+        super().__init__(session, lang)
         self.tools = detect_command_language()
-        """The family of tools whose commands a click types."""
-        self.auto = True
-        """Whether the cluster settles after each step."""
+        """The command syntax that clicks use: crm or pcs."""
+        self.notable_events = NotableEventIndex(lang)
+        self.player = PlaybackLoop()
+        self.lecture = Lecture(self)
+        self.prediction_log = PredictionLog(self._save_predictions)
+        self.autosave: Autosave | None = None
+        self.imported_config: ImportedConfig | None = None
+        """The configuration that the session was imported from, if any."""
+        self.observe(lambda _: self.player.interrupt(), "revision")
 
-    def show_progress(self) -> None:
-        """Show the first frame of a step that is still being computed; `Board` implements this."""
+    def enable_autosave(self, path: str) -> None:
+        """Save the branches and predictions to a file after each change."""
+        self.autosave = Autosave(self, path, self.prediction_log)
 
-    def refresh(self) -> None:
-        """Show the present state of the session; `Board` implements this."""
+    def _save_predictions(self) -> None:
+        if self.autosave:
+            self.autosave.save()
+
+    def open(self, session: Session, *, imported_config: ImportedConfig | None = None, note: str = "") -> None:
+        """Switch to an unrelated session, after archiving the autosave file of the current one."""
+        if self.autosave:
+            self.autosave.archive()
+        self.prediction_log.reset()
+        self.imported_config = imported_config
+        note = note or translate("keep.opened", self.lang, count=len(session.history))
+        self.replace_branches(BranchSet(session, self.lang), note)
+
+    def explain(self, name: str) -> None:
+        """Request the explanation of a resource or node, unless results are hidden."""
+        if not self.hidden:
+            self.explained = ""  # Notify the observers even if the name is unchanged.
+            self.explained = name
+
+    def dismiss(self) -> None:
+        """Close the open panel. In large mode, also close the advanced controls or, if they are closed, the mode."""
+        if self.large and not self.expanded:
+            self.large = False
+            return
+        self.panel = ""
+        if self.large:
+            self.expanded = False
 
     # -- nodes and resources ----------------------------------------------------------------------------------------
 
@@ -91,7 +124,7 @@ class BoardController:
         """
         rejection: SessionError | None = None
 
-        def do() -> None:
+        def action() -> None:
             nonlocal rejection
             start = len(self.session.history)
             try:
@@ -102,14 +135,14 @@ class BoardController:
                 return
             self.show_progress()
             for step in self.session.history[start:]:
-                action = step.input.action
-                note = self._describe_fault(action) if isinstance(action, FaultAction) else ""
+                applied = step.input.action
+                note = self._describe_fault(applied) if isinstance(applied, FaultAction) else ""
                 self._log_input(UserAction(step.input.to_json(), note))
                 self._log_result(step.result)
             if self.auto:
                 self._settle()
 
-        self.run_step("", do, unit=True)
+        self.run_step("", action, grouped=True)
         if rejection is not None:
             raise rejection
 
@@ -128,7 +161,7 @@ class BoardController:
     def step(self) -> None:
         """Advance to the next event."""
 
-        def do() -> None:
+        def action() -> None:
             step = self.session.step()
             seen = (
                 [describe_record(record, self.lang) for record in step.records]
@@ -137,11 +170,11 @@ class BoardController:
             )
             self.outcome.printed = "\n".join(seen)
 
-        self.run_step(translate("board.next.command", self.lang), do, unit=True)
+        self.run_step(translate("board.next.command", self.lang), action, grouped=True)
 
     def settle(self) -> None:
         """Let time pass until nothing is under way."""
-        self.run_step(translate("board.settle.command", self.lang), self._settle, unit=True)
+        self.run_step(translate("board.settle.command", self.lang), self._settle, grouped=True)
 
     def undo(self) -> None:
         """Undo the last click, or the last cell that did something."""
@@ -168,9 +201,9 @@ class BoardController:
 
     def seek_notable(self, forth: bool, kind: str = "") -> None:
         """Go to the nearest later (or earlier) notable moment; `kind` is one of `moments.KINDS`, "" for any."""
-        self.run_step("", lambda: self._jump(forth, kind))
+        self.run_step("", lambda: self._seek_notable(forth, kind))
 
-    def _jump(self, forth: bool, kind: str) -> None:
+    def _seek_notable(self, forth: bool, kind: str) -> None:
         moment = self.notable_events.find_nearest(self.session, forth, kind)
         if moment is None:
             self.outcome.lines = [translate("moment.none", self.lang)]
@@ -184,102 +217,114 @@ class BoardController:
             f"{translate(f'moment.{each}', self.lang)}: {'; '.join(texts)}" for each, texts in found.items()
         )
 
+    def toggle_replay(self) -> None:
+        """Start or stop redoing the undone inputs one by one."""
+
+        def redo_input() -> bool:
+            self.seek_by(1)
+            return self.session.can_redo
+
+        self._toggle_playback("play", redo_input)
+
+    def toggle_live(self) -> None:
+        """Start or stop advancing from event to event."""
+
+        def advance() -> bool:
+            length = len(self.session.history)
+            self.step()
+            return len(self.session.history) > length
+
+        self._toggle_playback("live", advance)
+
+    def _toggle_playback(self, name: str, tick: Tick) -> None:
+        if self.player.playing == name:
+            self.player.stop()
+        else:
+            self.player.play(name, tick)
+
     # -- branches ---------------------------------------------------------------------------------------------------
 
     def fork_branch(self, name: str) -> None:
         """Start a branch here and switch to it, which replaces `session`. The original keeps its undone inputs."""
         self.run_step(
-            translate("panel.travel.forked", self.lang, name=name), lambda: self._take(self.branches.fork(name))
+            translate("panel.travel.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
         )
 
     def split_last_wait(self) -> None:
         """Start a branch in which the last input is split into one wait for each event."""
 
-        def do() -> None:
+        def action() -> None:
             if not can_split_wait(self.session):
                 self.outcome = StepOutcome([translate("panel.travel.folded", self.lang)])
                 return
             branch = self.branches.fork(name)
             split_wait(branch)
-            self._take(branch)
+            self._activate(branch)
 
         name = translate("panel.travel.unfolded.name", self.lang, moment=len(self.session.history))
-        self.run_step(translate("panel.travel.unfolded", self.lang, name=name), do)
+        self.run_step(translate("panel.travel.unfolded", self.lang, name=name), action)
 
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
         """Add a branch that was forked elsewhere, switch to it, and show these inputs as one film."""
-        self.run_step("", lambda: self._take(self.branches.add(name, branch)))
+        self.run_step("", lambda: self._activate(self.branches.add(name, branch)))
 
-        def do() -> None:
+        def action() -> None:
             for each in inputs:
                 self.session.apply(each.action)
                 self.show_progress()
 
-        self.run_step(note, do, unit=True)
+        self.run_step(note, action, grouped=True)
 
     def discard_branch(self, name: str, home: str) -> None:
         """Switch to the branch `home` and delete the branch `name`, as far as they still exist."""
 
-        def do() -> None:
+        def action() -> None:
             if name == self.branches.name and home in self.branches.names:
                 self.branches.delete()
             if home in self.branches.names:
-                self._take(self.branches.switch(home))
+                self._activate(self.branches.switch(home))
 
-        self.run_step(translate("panel.travel.switched", self.lang, name=home), do)
+        self.run_step(translate("panel.travel.switched", self.lang, name=home), action)
 
     def switch_branch(self, name: str) -> None:
         """Switch to another branch, at the moment where it was left."""
         self.run_step(
-            translate("panel.travel.switched", self.lang, name=name), lambda: self._take(self.branches.switch(name))
+            translate("panel.travel.switched", self.lang, name=name), lambda: self._activate(self.branches.switch(name))
         )
-
-    def replace_branches(self, branches: BranchSet, note: str = "") -> None:
-        """Replace all branches, by restored ones or by those of another session; `note` is for the log."""
-
-        def do() -> None:
-            moves = not has_same_start(self.session.header, branches.current.header)
-            self.branches = branches
-            self._take(branches.current)
-            if moves:
-                self._moved_in()
-
-        self.run_step(note or translate("keep.resumed", self.lang), do)
-
-    def _moved_in(self) -> None:
-        """Called when the new session may have other machines; `Board` implements this."""
 
     def rename_branch(self, name: str) -> None:
         """Rename the present branch."""
         note = translate("panel.travel.renamed", self.lang, old=self.branches.name, new=name.strip())
-        self.run_step(note, lambda: self._take(self.branches.rename(name)))
+        self.run_step(note, lambda: self._activate(self.branches.rename(name)))
 
     def delete_branch(self) -> None:
         """Delete the present branch and switch to the oldest other one."""
         note = translate("panel.travel.deleted", self.lang, name=self.branches.name)
-        self.run_step(note, lambda: self._take(self.branches.delete()))
+        self.run_step(note, lambda: self._activate(self.branches.delete()))
 
-    def _take(self, branch: Session) -> None:
-        self.session = branch
+    def _activate(self, branch: Session) -> None:
+        super()._activate(branch)
+        if self.autosave:
+            self.autosave.watch_branches()
 
     # -- how a step is done -----------------------------------------------------------------------------------------
 
     def run_actions(self, find: Callable[[], UserAction | None]) -> None:
         """Do the deed that `find` returns, let the cluster settle if `auto` is set, and show the outcome or error."""
 
-        def do() -> None:
+        def action() -> None:
             deed = find()
             if deed is None:
                 return
             for each in (*deed.first, deed):
-                if not self._do(each) and not deed.always:
+                if not self._run_action(each) and not deed.always:
                     break
             if self.auto:
                 self._settle()
 
-        self.run_step("", do, unit=True)
+        self.run_step("", action, grouped=True)
 
-    def _do(self, deed: UserAction) -> bool:
+    def _run_action(self, deed: UserAction) -> bool:
         """Do one deed; returns False if its command failed."""
         self._log_input(deed)
         result = self.session.apply(deed.data).result
@@ -295,39 +340,6 @@ class BoardController:
         self.outcome.printed = result.stdout + result.stderr
         if result.exit:
             self.outcome.printed += "# " + translate("board.exit", self.lang, status=result.exit)
-
-    def run_step(self, note: str, do: Callable[[], Any], *, unit: bool = False) -> None:
-        """Call `do`, and show its outcome or its error.
-
-        `note` stands in the log in place of a command; with `unit`, one Undo takes back all inputs that were added.
-        """
-        self.outcome = StepOutcome([note] if note else [])
-        try:
-            with self.session.undo_group() if unit else nullcontext():
-                do()
-        except Unsupported as error:
-            self.outcome.error = translate("board.unsupported", self.lang, error=error)
-        except BranchError as error:
-            self.outcome = StepOutcome(error=str(error))
-        except VerbError as error:
-            self.outcome.error = str(error)
-        except Exception as error:
-            self.outcome.error = self.fault_of_ours(error)
-        self.refresh()
-
-    def show_error(self, error: Exception) -> None:
-        """Show an error that was raised outside of `step`."""
-        self.outcome = StepOutcome(error=self.fault_of_ours(error))
-        self.refresh()
-
-    def fault_of_ours(self, error: Exception) -> str:
-        """The message for an internal error of hasim."""
-        return translate("board.error", self.lang, error=f"{type(error).__name__}: {error}")
-
-    def show_outcome(self, outcome: StepOutcome) -> None:
-        """Show the outcome of inputs that were done elsewhere, as by a cell."""
-        self.outcome = outcome
-        self.refresh()
 
     def _settle(self) -> None:
         if not self.session.settle():

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from hasim.i18n import format_list, translate
+from hasim.lab.model.user_actions import format_prompt
 from hasim.linux.drbd import SplitBrainRecord
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import find_running
@@ -26,7 +27,7 @@ from hasim.pacemaker.records import (
     WatchdogRecord,
 )
 from hasim.session import Session, Step
-from hasim.session.inputs import SettleAction, WaitAction
+from hasim.session.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 
 NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
     "failure": (MonitorFailureRecord, NodeLossRecord, BanRecord),
@@ -120,3 +121,20 @@ def split_wait(session: Session) -> None:
     if session.world.time < end:
         session.wait((end - session.world.time) / 1000)
     session.seek(moment)
+
+
+def describe_input(step: Step, before: World, lang: str) -> str:
+    """An input in words; a command as it was typed."""
+    match step.input.action:
+        case RunAction(at, line):
+            text = format_prompt(before, at) + line
+        case WriteAction(at, path, _):
+            text = format_prompt(before, at) + translate("panel.travel.write", lang, path=path)
+        case WaitAction(seconds):
+            text = translate("panel.travel.wait", lang, seconds=f"{seconds:g}")
+        case SettleAction():
+            text = translate("panel.travel.settle", lang)
+        case FaultAction(kind, where):
+            names = [", ".join(value) if isinstance(value, list) else str(value) for value in where.values()]
+            text = f"{kind} {', '.join(names)}"
+    return text

@@ -14,15 +14,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from hasim.i18n import LANGUAGES, translate
-from hasim.lab.widgets.history_list import describe_input
+from hasim.lab.model.history import describe_input
+from hasim.lab.model.state import BoardState
 from hasim.session.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.session.steps import Step
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 SCENE_KEYS = ("note", "hide")
 START_KEYS = ("scenario", "dialect", "nodes", "remotes", "cib", "configure")
@@ -85,8 +83,8 @@ def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
 class Lecture:
     """The script of a Board, and how much of it has been shown."""
 
-    def __init__(self, board: "Board") -> None:
-        self._board = board
+    def __init__(self, state: BoardState) -> None:
+        self._state = state
         self.scenes: list[LectureScene] = []
         self.bilingual = False
         """Whether notes are shown in all their languages at once."""
@@ -98,34 +96,34 @@ class Lecture:
         if isinstance(script, str | Path):
             self.loads(Path(script).read_text(encoding="utf-8"))
         else:
-            session = self._board.session
+            session = self._state.session
             self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
 
     def loads(self, text: str) -> None:
         """Load the script from a session file's text. Raises SessionError if it is invalid or has another start."""
         head, rows = parse_session_file(text)
-        own = self._board.session.header
+        own = self._state.session.header
         for key in START_KEYS:
             default = {"scenario": "tutorial", "dialect": "2.1"}.get(key)
             if head.get(key, default) != own.get(key, default):
-                raise SessionError(translate("teach.other_start", self._board.lang, part=key))
+                raise SessionError(translate("teach.other_start", self._state.lang, part=key))
         self.load([row for _, row in rows])
 
     @property
     def position(self) -> int:
         """The number of scenes that were shown and not undone."""
-        now = self._board.session.history
+        now = self._state.session.history
         return max(0, sum(1 for _ in takewhile(lambda then: _starts_with(now, then), self._checkpoints)) - 1)
 
     @property
     def is_off_script(self) -> bool:
         """Whether inputs that are not in the script were done after the last scene."""
-        return bool(self.scenes) and len(self._board.session.history) > len(self._checkpoints[self.position])
+        return bool(self.scenes) and len(self._state.session.history) > len(self._checkpoints[self.position])
 
     @property
     def note(self) -> Mapping[str, str]:
         """The note of the last scene, by language; empty before the first scene."""
-        position, lang = self.position, self._board.lang
+        position, lang = self.position, self._state.lang
         if not position:
             return {}
         note = self.scenes[position - 1].note
@@ -133,18 +131,20 @@ class Lecture:
             return note
         return {lang: text} if (text := self.scenes[position - 1].get_note(lang)) else {}
 
+    @property
+    def second_language(self) -> str:
+        """The additional language of captions in bilingual mode, or ""."""
+        return next(lang for lang in LANGUAGES if lang != self._state.lang) if self.bilingual else ""
+
     def toggle_bilingual(self) -> None:
         """Switch between one and both languages for the notes and the sentences of films."""
         self.bilingual = not self.bilingual
-        self._board.animator.second_language = (
-            next(each for each in LANGUAGES if each != self._board.lang) if self.bilingual else ""
-        )
-        self._board.refresh()
+        self._state.refresh()
 
     def advance(self) -> None:
         """Do what Next stands for: reveal the hidden outcome, else return to the script, else show the next scene."""
-        if self._board.hidden:
-            self._board.hidden = False
+        if self._state.hidden:
+            self._state.hidden = False
         elif self.is_off_script:
             self.resume()
         else:
@@ -152,23 +152,23 @@ class Lecture:
 
     def next_scene(self) -> None:
         """Show the next scene; one Undo takes all its inputs back."""
-        board, position = self._board, self.position
+        state, position = self._state, self.position
         if position == len(self.scenes):
-            board.run_step(translate("teach.end", board.lang), lambda: None)
+            state.run_step(translate("teach.end", state.lang), lambda: None)
             return
-        board.run_step("", lambda: self._apply_scene(self.scenes[position]), unit=True)
+        state.run_step("", lambda: self._apply_scene(self.scenes[position]), grouped=True)
 
     def _apply_scene(self, scene: LectureScene) -> None:
-        board, position = self._board, self.position
+        state, position = self._state, self.position
         if scene.hide:
-            board.veil(True)
+            state.hidden = True
         for given in scene.inputs:
-            before = board.session.world
-            step = board.session.apply(given)
+            before = state.session.world
+            step = state.session.apply(given)
             if not isinstance(step.input.action, SettleAction | FaultAction):  # the film shows those
-                board.outcome.lines.append(describe_input(step, before, board.lang))
-            board.outcome.printed += step.result.stdout + step.result.stderr
-        self._checkpoints[position + 1 :] = [board.session.history]
+                state.outcome.lines.append(describe_input(step, before, state.lang))
+            state.outcome.printed += step.result.stdout + step.result.stderr
+        self._checkpoints[position + 1 :] = [state.session.history]
 
     def resume(self) -> None:
         """Undo the inputs that are not in the script."""
@@ -183,9 +183,11 @@ class Lecture:
         self._rewind(self._checkpoints[position])
 
     def _rewind(self, then: History) -> None:
-        board = self._board
-        board.veil(False)
-        board.run_step(translate("teach.back.command", board.lang), lambda: board.session.seek(len(then)))
+        def rewind() -> None:
+            self._state.hidden = False
+            self._state.session.seek(len(then))
+
+        self._state.run_step(translate("teach.back.command", self._state.lang), rewind)
 
 
 def _starts_with(now: History, then: History) -> bool:

@@ -3,29 +3,29 @@
 import asyncio
 from collections.abc import Callable
 
+from traitlets import HasTraits, Unicode
+
 Tick = Callable[[], bool]
 """One step of a playback; returns False if there is no further one."""
 
 
-class PlaybackLoop:
-    """Repeats a step in the event loop that serves the widgets; never two at a time, and without threads.
+class PlaybackLoop(HasTraits):
+    """Repeats a step in the kernel's event loop, without threads."""
 
-    `changed` is called when playback begins or ends. Every other action calls `stirred`, which stops the playback.
-    """
+    playing = Unicode()
+    """The name of the running playback, or ""."""
 
-    def __init__(self, changed: Callable[[], None]) -> None:
-        self._changed = changed
+    def __init__(self, interval: float = 1.0) -> None:
+        super().__init__()
+        self.interval = interval
         self._task: asyncio.Task[None] | None = None
         self._ticking = False
-        self.playing = ""
-        self.interval = 1.0
 
-    def play(self, what: str, tick: Tick) -> None:
-        """Repeat `tick` every `pace` seconds; `what` names it. Raises RuntimeError if no event loop is running."""
+    def play(self, name: str, tick: Tick) -> None:
+        """Call `tick` every `interval` seconds. Raises RuntimeError if no event loop is running."""
         self.stop()
-        self.playing = what
         self._task = asyncio.get_running_loop().create_task(self._run(tick))
-        self._changed()
+        self.playing = name
 
     async def _run(self, tick: Tick) -> None:
         while self._tick(tick):
@@ -45,9 +45,7 @@ class PlaybackLoop:
         if self._task is not None:
             self._task.cancel()
             self._task = None
-        if self.playing:
-            self.playing = ""
-            self._changed()
+        self.playing = ""
 
     def interrupt(self) -> None:
         """Stop the playback, unless the playback itself caused the change."""

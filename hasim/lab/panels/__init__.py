@@ -1,1 +1,1 @@
-"""The panels behind the buttons of the Board's drawer; `table` lists them, `base` holds the drawer."""
+"""The panels behind the "More" button. `registry` lists them and `drawer` shows one at a time."""

@@ -1,12 +1,12 @@
 """The panel with all verbs: choose a target and a verb, read the commands for it, and run one of them."""
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model import command_arguments
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import list_movable
 from hasim.lab.model.user_actions import UserAction, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, set_options, update_traits
@@ -14,9 +14,6 @@ from hasim.lab.widgets.command_list import CommandList
 from hasim.linux.programs.registry import lookup
 from hasim.session.verbs import require_admin_node
 from hasim.tools.equivalents.verbs import LOW, PCS, VERBS, Verb
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 KINDS: Mapping[str, tuple[Verb, ...]] = {scope: VERBS[scope] for scope in ("node", "resource", "cluster")}
 SIGNALS = (("KILL", "9"), ("TERM", "15"), ("STOP", "STOP"), ("CONT", "CONT"))
@@ -29,8 +26,8 @@ Target = tuple[str, str]
 class CommandsPanel:
     """The target, the verb and its arguments; the commands, each with a copy button; and a button to run one."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._fitting = False
         self._target = widgets.Dropdown(options=[], layout=widgets.Layout(width="13em", margin="2px"))
         self._verb = widgets.Dropdown(options=[], layout=widgets.Layout(width="16em", margin="2px"))
@@ -55,7 +52,7 @@ class CommandsPanel:
     def _inputs(self) -> dict[str, widgets.Widget]:
         nodes = [
             (translate("panel.operate.any", self._lang), ""),
-            *((name, name) for name in self._board.session.nodes),
+            *((name, name) for name in self._controller.session.nodes),
         ]
         small = {"margin": "2px"}
         made: dict[str, widgets.Widget] = {
@@ -85,7 +82,7 @@ class CommandsPanel:
         (_, name), command = self._chosen
         words = {key: str(made.value or "").strip() for key, made in self._words.items() if key in command.arguments}
         words |= {"target": name}
-        session = self._board.session
+        session = self._controller.session
         return command.format_all(
             words | command_arguments.derive_arguments(session, command.key, words), session.dialect
         )
@@ -94,7 +91,7 @@ class CommandsPanel:
 
     def refresh(self) -> None:
         """Update the list of nodes and resources."""
-        session, lang = self._board.session, self._lang
+        session, lang = self._controller.session, self._lang
         nodes = [(translate("panel.operate.node", lang, name=name), ("node", name)) for name in session.nodes]
         resources = [
             (translate("panel.operate.resource", lang, name=name), ("resource", name)) for name in list_movable(session)
@@ -115,7 +112,7 @@ class CommandsPanel:
 
     def _fit_all(self) -> None:
         kind, name = self._target.value or ("cluster", "")
-        session = self._board.session
+        session = self._controller.session
         verbs = [each for each in KINDS[kind] if (each.is_common or self._more.value) and self._fits(each, name)]
         set_options(self._verb, tuple((translate(f"verb.{kind}.{each.key}", self._lang), each.key) for each in verbs))
         needs = self._chosen[1].arguments if self._chosen else ()
@@ -126,7 +123,7 @@ class CommandsPanel:
         self._show(kind)
 
     def _fits(self, command: Verb, name: str) -> bool:
-        return command_arguments.is_applicable(self._board.session, command.key, name)
+        return command_arguments.is_applicable(self._controller.session, command.key, name)
 
     def _show(self, kind: str) -> None:
         lines = self._lines()
@@ -145,7 +142,7 @@ class CommandsPanel:
     # -- doing ------------------------------------------------------------------------------------------------------
 
     def _act(self) -> None:
-        self._board.run_actions(self._deed)
+        self._controller.run_actions(self._deed)
 
     def _deed(self) -> UserAction | None:
         lines = self._lines()
@@ -154,5 +151,5 @@ class CommandsPanel:
         (_, name), command = self._chosen
         line = lines.get(self._tool.value) or lines.get(LOW) or next(iter(lines.values()))
         if not command.runs_on:
-            return create_run_action(require_admin_node(self._board.session.world, self._board.lang), line)
+            return create_run_action(require_admin_node(self._controller.session.world, self._controller.lang), line)
         return create_run_action(name if command.runs_on == "target" else str(self._words[command.runs_on].value), line)

@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.session_diff import SessionDifference, diff_sessions
 from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits
 from hasim.plotting.rendering import encode_figure, open_figure
@@ -15,17 +15,14 @@ from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.collect import build_cluster_view
 
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
-
 CELL = "text-align:left;vertical-align:top;padding:2px 10px 2px 0"
 
 
 class CompareBranchesPanel:
     """Two branches to select, compared at the moment where each of them is."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._following = False
         self._left, self._right = (widgets.Dropdown(options=[], layout=widgets.Layout(width="12em")) for _ in range(2))
         for made, side in ((self._left, "left"), (self._right, "right")):
@@ -43,7 +40,7 @@ class CompareBranchesPanel:
     def refresh(self) -> None:
         """Update the lists of branches, and compare the selected ones."""
         call_when_loaded(self.refresh)
-        branches = self._board.branches
+        branches = self._controller.branches
         self._following = True
         try:
             fresh = self._right.value not in branches.names or self._left.value == self._right.value

@@ -1,19 +1,15 @@
 """The panel to edit the cluster configuration. It can be applied only after a preview of its effects."""
 
-from typing import TYPE_CHECKING
-
 import ipywidgets as widgets
 
 from hasim.analysis.dry_run import UPDATE_COMMAND, DryRun, dry_run_config, read_configuration
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, update_traits
 from hasim.lab.widgets.command_list import CommandList
 from hasim.lab.widgets.dry_run_report import render_dry_run
 from hasim.tools.equivalents.verbs import CRM, LOW
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 FONT = (
     "<style>.hasim-configure-text textarea{font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;"
@@ -24,8 +20,8 @@ FONT = (
 class ConfigurationPanel:
     """The configuration as text; buttons to preview, apply and discard changes; and the result of the preview."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._read = ""
         self._trial: DryRun | None = None
         self._filling = False
@@ -62,14 +58,14 @@ class ConfigurationPanel:
     @property
     def _node(self) -> str | None:
         """The node whose configuration is edited, None where there is no cluster."""
-        session = self._board.session
+        session = self._controller.session
         return next((name for name in session.nodes if session.view(name) is not None), None)
 
     # -- showing ----------------------------------------------------------------------------------------------------
 
     def refresh(self) -> None:
         """Read the configuration again, unless the text was edited: that is kept until it is applied or discarded."""
-        now = read_configuration(self._board.session, self._node, xml=self._xml) if self._node else ""
+        now = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
         untouched = self._text.value in (self._read, now)
         behind = not untouched and now != self._read
         if untouched:
@@ -116,7 +112,7 @@ class ConfigurationPanel:
     def _try(self) -> None:
         if self._node is None:
             return
-        self._trial = dry_run_config(self._board.session, self._node, self._text.value, xml=self._xml)
+        self._trial = dry_run_config(self._controller.session, self._node, self._text.value, xml=self._xml)
         page = render_dry_run(self._trial, self._lang)
         tool = CRM if self._trial.command == UPDATE_COMMAND else LOW
         if self._trial.accepted:
@@ -128,11 +124,11 @@ class ConfigurationPanel:
 
     def _store(self) -> None:
         trial = self._trial
-        self._board.run_actions(self._deed)
+        self._controller.run_actions(self._deed)
         if (
             trial is not None
             and self._node
-            and trial.after == read_configuration(self._board.session, self._node, xml=False)
+            and trial.after == read_configuration(self._controller.session, self._node, xml=False)
         ):
             self._reread()  # the text is stored, so it is not an edit any more
 

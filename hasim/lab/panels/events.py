@@ -3,20 +3,17 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, set_options, update_traits
 from hasim.lab.widgets.clickable_html import ClickableHtml
 from hasim.linux.world import EventRecord
 from hasim.pacemaker.event_text import describe_kind, describe_record
 from hasim.session import Session
 from hasim.views.palette import LIGHT
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 MAX_EVENTS = 200
 """The greatest number of events that are shown; the oldest are left out."""
@@ -44,11 +41,11 @@ class EventRow:
 class EventsPanel:
     """Filters by kind, node, resource, text and time, and the events that match them."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._filters = {name: self._filter(name) for name in WIDTHS}
         self._choosing = False
-        self._table = ClickableHtml(lambda moment: board.seek(int(moment)))
+        self._table = ClickableHtml(lambda moment: controller.seek(int(moment)))
         parts = [add_description(translate(f"panel.events.{name}", lang), made) for name, made in self._filters.items()]
         wrap = widgets.Layout(flex_flow="row wrap", align_items="center")
         self.widget = widgets.VBox([widgets.HBox(parts, layout=wrap), self._table])
@@ -66,12 +63,12 @@ class EventsPanel:
 
     def refresh(self) -> None:
         """Update the choices of the filters, and show the events that match."""
-        found = list(iter_event_rows(self._board.session))
+        found = list(iter_event_rows(self._controller.session))
         kinds = {each.record.kind for each in found}
         self._choosing = True
         try:
             self._offer("kind", {kind: describe_kind(kind, self._lang) for kind in kinds})
-            self._offer("node", {name: name for name in self._board.session.nodes})
+            self._offer("node", {name: name for name in self._controller.session.nodes})
             self._offer("resource", {name: name for each in found for name in each.resources})
         finally:
             self._choosing = False
@@ -85,7 +82,7 @@ class EventsPanel:
     def _show(self, found: list[EventRow] | None = None) -> None:
         if self._choosing:
             return
-        every = list(iter_event_rows(self._board.session)) if found is None else found
+        every = list(iter_event_rows(self._controller.session)) if found is None else found
         wanted = EventFilter(**{name: made.value for name, made in self._filters.items()}, lang=self._lang)
         passing = [each for each in every if wanted.matches(each)]
         update_traits(self._table, html=_render_table(passing[-MAX_EVENTS:], len(passing), len(every), self._lang))

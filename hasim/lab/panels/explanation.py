@@ -2,7 +2,6 @@
 
 import re
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
@@ -12,15 +11,13 @@ from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
 from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
 from hasim.i18n import format_list, translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.scheduler.scores import ScoreCause
 from hasim.session import Session
 from hasim.views.palette import LIGHT
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 BREAKDOWN_STYLE = (
     f"flex:1 1 320px;min-width:0;border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;"
@@ -36,14 +33,14 @@ CHOSEN, OTHER = LIGHT.ok, LIGHT.muted
 class ExplanationPanel:
     """A resource to select, and the reasons why it runs where it does."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._picker = widgets.Dropdown(options=[], layout=widgets.Layout(width="12em", margin="2px"))
         self._picker.add_class("hasim-why-resource")
         self._picker.observe(lambda _: self._show(), "value")
         self._answer = widgets.HTML()
         self._changing = False
-        self._ways = RemedyPicker(board, lang)
+        self._ways = RemedyPicker(controller, lang)
         row = widgets.HBox([create_label(translate("panel.resource", lang)), self._picker])
         self.widget = widgets.VBox([row, self._answer, self._ways.widget])
 
@@ -55,7 +52,7 @@ class ExplanationPanel:
 
     def refresh(self) -> None:
         """Update the list of resources and the answer."""
-        session = self._board.session
+        session = self._controller.session
         cib, now, where = session.cib(), int(session.timestamp()), get_timezone(session.world.timezone)
         self._changing = True
         try:
@@ -66,7 +63,7 @@ class ExplanationPanel:
 
     def _show(self) -> None:
         if not self._changing:
-            update_traits(self._answer, value=render_answer(self._board.session, self._picker.value, self._lang))
+            update_traits(self._answer, value=render_answer(self._controller.session, self._picker.value, self._lang))
             self._ways.set_resource(self._picker.value)
 
 

@@ -1,10 +1,9 @@
 """The panel for the files of the machines: read, edit, save or delete one."""
 
-from typing import TYPE_CHECKING
-
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import create_run_action, create_write_action
 from hasim.lab.panels.configuration import FONT
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, update_traits
@@ -12,9 +11,6 @@ from hasim.lab.widgets.text_diff import diff_lines, render_diff
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
 from hasim.linux.shell_quoting import quote_command
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 FOLDERS = ("/etc/", "/root/", "/var/www/", "/usr/lib/systemd/system/", "/var/lib/pgsql/")
 """The folders whose files are offered; any other path can be typed."""
@@ -24,11 +20,11 @@ FIRST = ("/etc/httpd/conf/httpd.conf", "/etc/corosync/corosync.conf")
 class FilesPanel:
     """A machine and a path to select, the text of the file, and how the edited text differs from it."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._read = ""
         self._filling = False
-        nodes = board.session.nodes
+        nodes = controller.session.nodes
         self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="8em", margin="2px"))
         self._path = widgets.Combobox(placeholder="/etc/...", layout=widgets.Layout(width="26em", margin="2px"))
         self._path.value = next((path for path in FIRST if self._machine.files.is_file(path)), "")
@@ -52,7 +48,7 @@ class FilesPanel:
 
     @property
     def _machine(self) -> Machine:
-        return self._board.session.world.machines[self._node.value]
+        return self._controller.session.world.machines[self._node.value]
 
     def _on_disk(self) -> str | None:
         """The file's text; None where there is no such file."""
@@ -98,11 +94,11 @@ class FilesPanel:
 
     def _store(self) -> None:
         node, path, text = self._node.value, self._path.value.strip(), self._text.value
-        self._board.run_actions(lambda: create_write_action(node, path, text, self._lang))
+        self._controller.run_actions(lambda: create_write_action(node, path, text, self._lang))
 
     def _remove(self) -> None:
         node, path = self._node.value, self._path.value.strip()
-        self._board.run_actions(lambda: create_run_action(node, quote_command("rm", "-f", path)))
+        self._controller.run_actions(lambda: create_run_action(node, quote_command("rm", "-f", path)))
         self._reread()
 
 

@@ -1,17 +1,14 @@
 """The panel for time travel: a slider over all inputs, playback, jumps to notable moments, and branches."""
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import NOTABLE_KINDS, can_split_wait
 from hasim.lab.widgets.base import create_button, create_label, set_options, update_traits
 from hasim.lab.widgets.history_list import render_history
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 PLAYBACK_INTERVALS = (2.0, 1.0, 0.5, 0.2)
 """The paces of playback to choose from: seconds between two steps."""
@@ -20,8 +17,8 @@ PLAYBACK_INTERVALS = (2.0, 1.0, 0.5, 0.2)
 class HistoryPanel:
     """A row to move in time, one for playback, one for branches, and the inputs around the present moment."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._following = False
         rows = [self._moving(), self._playing(), self._branching()]
         self._list = widgets.HTML()
@@ -39,19 +36,19 @@ class HistoryPanel:
         )  # fmt: skip
         self._slider.add_class("hasim-moment")
         self._slider.observe(self._moved, "value")
-        self._back = self._button("back", lambda: self._board.seek_by(-1), "step-backward")
-        self._forth = self._button("forth", lambda: self._board.seek_by(1), "step-forward")
-        self._unfold = self._button("unfold", self._board.split_last_wait, "search-plus")
+        self._back = self._button("back", lambda: self._controller.seek_by(-1), "step-backward")
+        self._forth = self._button("forth", lambda: self._controller.seek_by(1), "step-forward")
+        self._unfold = self._button("unfold", self._controller.split_last_wait, "search-plus")
         self._unfold.tooltip = translate("panel.travel.unfold.tip", self._lang)
         return widgets.HBox([self._slider, self._back, self._forth, self._unfold])
 
     def _playing(self) -> widgets.HBox:
-        board, lang = self._board, self._lang
-        self._play = self._button("play", board.toggle_replay, "play")
-        self._live = self._button("live", board.toggle_live, "circle")
+        controller, lang = self._controller, self._lang
+        self._play = self._button("play", controller.toggle_replay, "play")
+        self._live = self._button("live", controller.toggle_live, "circle")
         paces = [(translate("panel.travel.pace", lang, seconds=f"{pace:g}"), pace) for pace in PLAYBACK_INTERVALS]
         self._pace = widgets.Dropdown(options=paces, value=1.0, layout=_width("9em"))
-        self._pace.observe(lambda event: setattr(board.player, "interval", event["new"]), "value")
+        self._pace.observe(lambda event: setattr(controller.player, "interval", event["new"]), "value")
         self._pace.add_class("hasim-pace")
         kinds = [
             (translate("moment.any", lang), ""),
@@ -59,21 +56,21 @@ class HistoryPanel:
         ]
         self._kind = widgets.Dropdown(options=kinds, layout=_width("13em"))
         self._kind.add_class("hasim-interest")
-        earlier = self._button("earlier", lambda: board.seek_notable(False, self._kind.value), "fast-backward")
-        later = self._button("later", lambda: board.seek_notable(True, self._kind.value), "fast-forward")
+        earlier = self._button("earlier", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
+        later = self._button("later", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
         pace = create_label(translate("panel.travel.every", lang))
         return widgets.HBox([self._play, self._live, pace, self._pace, earlier, self._kind, later])
 
     def _branching(self) -> widgets.HBox:
-        board, lang = self._board, self._lang
+        controller, lang = self._controller, self._lang
         self._branch = widgets.Dropdown(options=[], layout=_width("11em"))
         self._branch.observe(self._switched, "value")
         self._branch.add_class("hasim-branches")
         self._name = widgets.Text(placeholder=translate("panel.travel.name", lang), layout=widgets.Layout(width="11em"))
         self._name.add_class("hasim-branch")
-        self._fork = self._button("fork", lambda: self._with_name(board.fork_branch), "code-fork")
-        rename = self._button("rename", lambda: self._with_name(board.rename_branch))
-        self._delete = self._button("delete", board.delete_branch, "times")
+        self._fork = self._button("fork", lambda: self._with_name(controller.fork_branch), "code-fork")
+        rename = self._button("rename", lambda: self._with_name(controller.rename_branch))
+        self._delete = self._button("delete", controller.delete_branch, "times")
         return widgets.HBox(
             [
                 create_label(translate("panel.travel.branch", lang)),
@@ -87,28 +84,28 @@ class HistoryPanel:
 
     def refresh(self) -> None:
         """Update the panel to the present moment of the session."""
-        board, lang = self._board, self._lang
-        past, future = board.session.history, board.session.redo_stack
+        controller, lang = self._controller, self._lang
+        past, future = controller.session.history, controller.session.redo_stack
         self._following = True
         try:
             update_traits(self._slider, max=len(past) + len(future))
             update_traits(self._slider, value=len(past))
-            set_options(self._branch, board.branches.names)
-            update_traits(self._branch, value=board.branches.name)
-            if board.player.interval in PLAYBACK_INTERVALS:
-                update_traits(self._pace, value=board.player.interval)
+            set_options(self._branch, controller.branches.names)
+            update_traits(self._branch, value=controller.branches.name)
+            if controller.player.interval in PLAYBACK_INTERVALS:
+                update_traits(self._pace, value=controller.player.interval)
         finally:
             self._following = False
         update_traits(self._back, disabled=not past)
         update_traits(self._forth, disabled=not future)
-        update_traits(self._unfold, disabled=not can_split_wait(board.session))
-        update_traits(self._delete, disabled=len(board.branches.names) == 1)
+        update_traits(self._unfold, disabled=not can_split_wait(controller.session))
+        update_traits(self._delete, disabled=len(controller.branches.names) == 1)
         self._refresh_playing(bool(future))
-        update_traits(self._list, value=render_history(board.session, lang, board.notable_events))
+        update_traits(self._list, value=render_history(controller.session, lang, controller.notable_events))
 
     def _refresh_playing(self, future: bool) -> None:
         """Let the button that started the playback stop it."""
-        playing = self._board.player.playing
+        playing = self._controller.player.playing
         for made, key, icon in ((self._play, "play", "play"), (self._live, "live", "circle")):
             on = playing == key
             update_traits(made, description=translate("panel.travel.stop" if on else f"panel.travel.{key}", self._lang))
@@ -118,7 +115,7 @@ class HistoryPanel:
 
     def _moved(self, event: dict[str, int]) -> None:
         if not self._following:
-            self._board.seek(event["new"])
+            self._controller.seek(event["new"])
 
     def _with_name(self, act: Callable[[str], None]) -> None:
         act(self._name.value)
@@ -126,7 +123,7 @@ class HistoryPanel:
 
     def _switched(self, event: dict[str, str]) -> None:
         if not self._following and event["new"]:
-            self._board.switch_branch(event["new"])
+            self._controller.switch_branch(event["new"])
 
 
 def _width(width: str) -> widgets.Layout:

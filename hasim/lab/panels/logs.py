@@ -2,11 +2,11 @@
 
 from html import escape
 from itertools import islice
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, set_options, update_traits
 from hasim.lab.widgets.clickable_html import ClickableHtml
 from hasim.linux.filesystem import FileType
@@ -15,9 +15,6 @@ from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import find_last_group
 from hasim.views.palette import LIGHT
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 MAX_LINES = 300
 """The greatest number of lines that are shown; the oldest are left out."""
@@ -36,9 +33,9 @@ NEW = f"padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;backgrou
 class LogsPanel:
     """A machine and a log to select, and a text that the shown lines must contain."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
-        nodes = board.session.nodes
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
+        nodes = controller.session.nodes
         self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="8em", margin="2px"))
         self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="18em", margin="2px"))
         self._text = widgets.Text(layout=widgets.Layout(width="12em", margin="2px"), continuous_update=False)
@@ -61,7 +58,7 @@ class LogsPanel:
             self._show()
 
     def _show(self) -> None:
-        session, node = self._board.session, self._node.value
+        session, node = self._controller.session, self._node.value
         machine = session.world.machines[node]
         journal = (translate("panel.logs.journal", self._lang), JOURNAL)
         set_options(self._file, (journal, *((path, path) for path in list_log_files(machine))))

@@ -2,23 +2,21 @@
 
 from collections.abc import Callable
 from itertools import combinations
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import ipywidgets as widgets
 
 from hasim.i18n import format_list, translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import add_description, create_button, set_options, update_traits
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 
 class NetworkFaultsPanel:
     """One row each for cables, for paths between nodes, and for other hosts such as the gateway."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
-        nodes = board.session.nodes
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
+        nodes = controller.session.nodes
         self._node, self._far = (_dropdown([(name, name) for name in nodes]) for _ in range(2))
         pairs = [(format_list(list(pair), lang), pair) for pair in combinations(nodes, 2)]
         self._pair = _dropdown(pairs)
@@ -44,7 +42,7 @@ class NetworkFaultsPanel:
 
     def refresh(self) -> None:
         """Update the buttons to the state of the network."""
-        set_options(self._host, tuple(sorted(self._board.session.world.network.hosts)))
+        set_options(self._host, tuple(sorted(self._controller.session.world.network.hosts)))
         self._name()
 
     def _name(self) -> None:
@@ -57,30 +55,30 @@ class NetworkFaultsPanel:
             )
 
     def _cable_verb(self) -> str:
-        return "plug" if self._node.value in self._board.session.world.network.unplugged else "unplug"
+        return "plug" if self._node.value in self._controller.session.world.network.unplugged else "unplug"
 
     def _path_verb(self) -> str:
         pair = frozenset(self._pair.value or ())
-        return "heal" if pair in self._board.session.world.network.cuts else "cut"
+        return "heal" if pair in self._controller.session.world.network.cuts else "cut"
 
     def _host_verb(self) -> str:
-        return "host-up" if self._host.value in self._board.session.world.network.down else "host-down"
+        return "host-up" if self._host.value in self._controller.session.world.network.down else "host-down"
 
     def _reach_verb(self) -> str:
-        lost = (self._far.value, self._host.value) in self._board.session.world.network.unreachable
+        lost = (self._far.value, self._host.value) in self._controller.session.world.network.unreachable
         return "reachable" if lost else "unreachable"
 
     def _toggle_cable(self) -> None:
-        self._board.fault(self._cable_verb(), node=self._node.value)
+        self._controller.fault(self._cable_verb(), node=self._node.value)
 
     def _toggle_path(self) -> None:
-        self._board.fault(self._path_verb(), between=list(self._pair.value))
+        self._controller.fault(self._path_verb(), between=list(self._pair.value))
 
     def _toggle_host(self) -> None:
-        self._board.fault(self._host_verb(), host=self._host.value)
+        self._controller.fault(self._host_verb(), host=self._host.value)
 
     def _toggle_reach(self) -> None:
-        self._board.fault(self._reach_verb(), node=self._far.value, host=self._host.value)
+        self._controller.fault(self._reach_verb(), node=self._far.value, host=self._host.value)
 
 
 def _dropdown(options: list[tuple[str, Any]]) -> widgets.Dropdown:

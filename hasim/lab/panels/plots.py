@@ -9,7 +9,8 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.widgets.base import PANEL_STYLE, SessionProvider, create_button, create_label, set_options, update_traits
+from hasim.lab.model.controller import BoardController
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.pacemaker import World
 from hasim.pacemaker.records import TransitionRecord
 from hasim.plotting.accessor import PLOT_KINDS
@@ -25,8 +26,8 @@ KINDS: Final = ("png", "svg")
 class PlotsPanel:
     """A list of figures, the selected one, and buttons to save it."""
 
-    def __init__(self, board: SessionProvider, lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._drawn: dict[tuple[int, str, int | None, bool], tuple[World, str]] = {}
         names = tuple((translate(f"picture.name.{name}", lang), name) for name in PLOT_KINDS)
         self._picker = widgets.Dropdown(
@@ -60,7 +61,7 @@ class PlotsPanel:
         """Draw the chosen picture of the session as it is now."""
         self._changing = True
         try:
-            set_options(self._number, list_transitions(self._board.session, self._lang))
+            set_options(self._number, list_transitions(self._controller.session, self._lang))
         finally:
             self._changing = False
         self._show()
@@ -84,7 +85,7 @@ class PlotsPanel:
 
     def _get_html(self) -> str:
         name, number = self._asked()
-        session, large = self._board.session, bool(self._large.value)
+        session, large = self._controller.session, bool(self._large.value)
         key = (id(session.world), name, number, large)
         if key not in self._drawn:
             text = self._render("png").to_html(LARGE if large else 1)
@@ -95,7 +96,7 @@ class PlotsPanel:
 
     def _keep(self, kind: str) -> None:
         """Offer the picture as a file."""
-        plot, name = self._render(kind), f"hasim-{self._picker.value}-{self._board.session.time:.0f}s.{kind}"
+        plot, name = self._render(kind), f"hasim-{self._picker.value}-{self._controller.session.time:.0f}s.{kind}"
         self._link.value = _render_download_link(plot.data, name, plot.mime_type)
 
     def _render(self, file_format: str) -> RenderedPlot:
@@ -103,7 +104,7 @@ class PlotsPanel:
         args = () if number is None else (number,)
         ratio = 2 * LARGE if self._large.value else 2
         return render_plot(
-            kind, self._board.session, *args, lang=self._lang, file_format=file_format, pixel_ratio=ratio
+            kind, self._controller.session, *args, lang=self._lang, file_format=file_format, pixel_ratio=ratio
         )
 
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
@@ -12,6 +11,7 @@ from hasim.explain.evidence import StatementIndex
 from hasim.explain.scores import compare_scores
 from hasim.explain.scores import list_primitives as resources
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.explanation import render_breakdown
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
@@ -20,9 +20,6 @@ from hasim.views.configuration import list_primitives
 from hasim.views.formatting import format_fail_count
 from hasim.views.palette import LIGHT
 
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
-
 COUNTS = ("0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "INFINITY")
 RIGHT, WRONG = LIGHT.ok, LIGHT.error
 
@@ -30,14 +27,14 @@ RIGHT, WRONG = LIGHT.ok, LIGHT.error
 class PredictionsPanel:
     """Two questions about a selected resource, the predictions so far, and a button that reveals the truth."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._following = False
         nothing = (translate("panel.predict.open", lang), "")
         self._resource = _dropdown([], "12em")
-        placements = [(format_answer(answer, lang), answer) for answer in list_node_answers(board.session.nodes)]
+        placements = [(format_answer(answer, lang), answer) for answer in list_node_answers(controller.session.nodes)]
         self._where = _dropdown([nothing, *placements], "12em")
-        self._node = _dropdown([(name, name) for name in board.session.nodes], "8em")
+        self._node = _dropdown([(name, name) for name in controller.session.nodes], "8em")
         self._count = _dropdown([nothing, *((count, count) for count in COUNTS)], "8em")
         self._reveal = create_button(translate("panel.predict.reveal", lang), self._do_reveal, icon="eye")
         self._clear = create_button(translate("panel.predict.clear", lang), self._do_clear, icon="eraser")
@@ -62,11 +59,11 @@ class PredictionsPanel:
 
     @property
     def _ledger(self) -> PredictionLog:
-        return self._board.prediction_log
+        return self._controller.prediction_log
 
     def refresh(self) -> None:
         """Update the list of resources, and show the predictions so far."""
-        cib = self._board.session.cib()
+        cib = self._controller.session.cib()
         if cib is not None:
             names = [each.id for each in list_primitives(cib)]
             self._following = True
@@ -105,11 +102,11 @@ class PredictionsPanel:
             if not dropdown.value:
                 self._ledger.remove(question)
             elif dropdown.value != self._ledger.get_answer(question):
-                self._ledger.add(Prediction(question, dropdown.value, self._board.session.time))
+                self._ledger.add(Prediction(question, dropdown.value, self._controller.session.time))
         self._show()
 
     def _do_reveal(self) -> None:
-        session = self._board.session
+        session = self._controller.session
         self._verdicts = render_results(session, self._ledger.reveal(session), self._lang)
         self._ask()
 

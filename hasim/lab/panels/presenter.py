@@ -1,23 +1,21 @@
 """The panel for teachers: large type, hidden outcomes, and a script of prepared scenes."""
 
 from html import escape
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_label, update_traits
 from hasim.session.inputs import SessionError
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 
 class PresenterPanel:
     """Two switches, the scenes of the script, and an upload for another script."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._large = self._switch("large")
         self._hidden = self._switch("hidden")
         self._upload = widgets.FileUpload(
@@ -35,17 +33,17 @@ class PresenterPanel:
         text = translate(f"teach.{key}", self._lang)
         made = widgets.Checkbox(description=text, indent=False, layout=widgets.Layout(width="auto", margin="2px 10px"))
         made.add_class(f"hasim-{key}")
-        made.observe(lambda event: setattr(self._board, key, event["new"]), "value")
+        made.observe(lambda event: setattr(self._controller, key, event["new"]), "value")
         return made
 
     def refresh(self) -> None:
         """Update the switches and the scenes from the Board."""
-        update_traits(self._large, value=self._board.large)
-        update_traits(self._hidden, value=self._board.hidden)
+        update_traits(self._large, value=self._controller.large)
+        update_traits(self._hidden, value=self._controller.hidden)
         update_traits(self._list, value=self._scenes())
 
     def _scenes(self) -> str:
-        lecture, lang = self._board.lecture, self._lang
+        lecture, lang = self._controller.lecture, self._lang
         if not lecture.scenes:
             return f'<div style="{PANEL_STYLE}">{escape(translate("teach.none", lang))}</div>'
         rows = []
@@ -64,9 +62,9 @@ class PresenterPanel:
             return
         text = ""
         try:
-            self._board.lecture.loads(bytes(event["new"][0]["content"]).decode("utf-8"))
+            self._controller.lecture.loads(bytes(event["new"][0]["content"]).decode("utf-8"))
         except (SessionError, UnicodeDecodeError) as error:
             text = f'<div role="alert" style="{ALERT_STYLE}">{escape(translate("teach.not_read", self._lang, error=error))}</div>'
         update_traits(self._error, value=text)
         self._upload.value = ()
-        self._board.refresh()
+        self._controller.refresh()

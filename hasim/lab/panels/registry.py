@@ -5,11 +5,12 @@ A panel's name is part of its message key.
 
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
 
+from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.commands import CommandsPanel
 from hasim.lab.panels.compare_branches import CompareBranchesPanel
 from hasim.lab.panels.configuration import ConfigurationPanel
+from hasim.lab.panels.drawer import DrawerPanel
 from hasim.lab.panels.events import EventsPanel
 from hasim.lab.panels.explanation import ExplanationPanel
 from hasim.lab.panels.files import FilesPanel
@@ -23,12 +24,8 @@ from hasim.lab.panels.presenter import PresenterPanel
 from hasim.lab.panels.save_open import SaveOpenPanel
 from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
-from hasim.lab.widgets.base import DrawerPanel
 
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
-
-PANELS: Mapping[str, Callable[[Any, str], DrawerPanel]] = {
+PANELS: Mapping[str, Callable[[BoardController, str], DrawerPanel]] = {
     "why": ExplanationPanel,
     "predict": PredictionsPanel,
     "pictures": PlotsPanel,
@@ -52,6 +49,6 @@ GROUPS: Mapping[str, str] = {"why": "understand", "operate": "act", "events": "l
 """The first panel of each group of buttons, and the group's name (a "drawer.*" message)."""
 
 
-def create_panel_factories(board: "Board") -> dict[str, Callable[[], DrawerPanel]]:
+def create_panel_factories(controller: BoardController) -> dict[str, Callable[[], DrawerPanel]]:
     """The function that creates each panel for a Board."""
-    return {key: partial(make, board, board.lang) for key, make in PANELS.items()}
+    return {key: partial(make, controller, controller.lang) for key, make in PANELS.items()}

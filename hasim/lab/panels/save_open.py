@@ -1,7 +1,7 @@
 """The panel to save the session as a file, a link or a report, and to open another one."""
 
 from html import escape
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import ipywidgets as widgets
 
@@ -9,14 +9,12 @@ from hasim.cib import CibError
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
 from hasim.lab.model.autosave import describe_replay_mismatch
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.session import ReplayError, Session
 from hasim.session.autosave_journal import drop_partial_line
 from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 MAX_MEBIBYTES = 16
 """The greatest size of a session file that can be opened."""
@@ -25,8 +23,8 @@ MAX_MEBIBYTES = 16
 class SaveOpenPanel:
     """Ways to save the session above, ways to open another one below."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._shown = ""
         self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
         self._link = widgets.Textarea(
@@ -58,11 +56,11 @@ class SaveOpenPanel:
 
     def refresh(self) -> None:
         """Offer the present session as a file; hide a link or report that was made of an earlier state."""
-        text = self._board.session.dumps()
+        text = self._controller.session.dumps()
         if text == self._shown:
             return
         self._shown = text
-        name = f"{self._board.session.scenario}.jsonl"
+        name = f"{self._controller.session.scenario}.jsonl"
         update_traits(
             self._file,
             value=render_download_link(text, name, "text/plain", translate("keep.export", self._lang), "keep-file"),
@@ -70,7 +68,7 @@ class SaveOpenPanel:
         update_traits(self._link.layout, display="none")
         update_traits(self._hint, value="")
         update_traits(self._report, value="")
-        autosave = self._board.autosave
+        autosave = self._controller.autosave
         where = (
             translate("keep.where", self._lang, file=autosave.file_name)
             if autosave
@@ -85,7 +83,7 @@ class SaveOpenPanel:
 
     def _make_link(self) -> None:
         try:
-            link = self._board.session.to_link()
+            link = self._controller.session.to_link()
         except LinkError:
             update_traits(self._link.layout, display="none")
             update_traits(
@@ -98,11 +96,11 @@ class SaveOpenPanel:
         update_traits(self._hint, value=self._sheet(hint))
 
     def _make_report(self) -> None:
-        predictions = [PredictionRow(*judged.to_row()) for judged in self._board.prediction_log.graded]
+        predictions = [PredictionRow(*judged.to_row()) for judged in self._controller.prediction_log.graded]
         page = render_report(
-            self._board.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
+            self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
-        name, label = f"{self._board.session.scenario}.html", translate("keep.report.download", self._lang)
+        name, label = f"{self._controller.session.scenario}.html", translate("keep.report.download", self._lang)
         update_traits(self._report, value=render_download_link(page, name, "text/html", label, "keep-report-file"))
         update_traits(self._note, value="")
 
@@ -149,7 +147,7 @@ class SaveOpenPanel:
         except (ValueError, CibError) as error:
             self._refuse(str(error))
             return
-        self._board.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
+        self._controller.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
 
     def _refuse(self, reason: str) -> None:
         update_traits(self._note, value=self._sheet(translate("keep.unreadable", self._lang, error=reason), "alert"))

@@ -3,15 +3,13 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from html import escape
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,7 +18,7 @@ class KeyboardShortcut:
 
     keys: tuple[str, ...]
     message: str
-    action: Callable[["Board"], None]
+    action: Callable[[BoardController], None] | None = None
 
 
 PANEL_KEYS: Final[Mapping[str, str]] = {
@@ -40,57 +38,56 @@ PANEL_KEYS: Final[Mapping[str, str]] = {
     "?": "keys",
 }
 """The key of each panel that has one."""
+SEARCH_KEY: Final = "x"
+DIGITS: Final = "123456789"
+"""The keys that open the context menus of the nodes. BoardView handles these and `SEARCH_KEY`."""
 
 
-def _toggle(name: str) -> Callable[["Board"], None]:
-    return lambda board: setattr(board, name, not getattr(board, name))
+def _toggle(name: str) -> Callable[[BoardController], None]:
+    return lambda controller: setattr(controller, name, not getattr(controller, name))
 
 
 SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
-    KeyboardShortcut(("n",), "key.next", lambda board: board.step()),
-    KeyboardShortcut(("s",), "key.settle", lambda board: board.settle()),
-    KeyboardShortcut(("u",), "key.undo", lambda board: board.undo()),
-    KeyboardShortcut(("r",), "key.redo", lambda board: board.redo()),
+    KeyboardShortcut(("n",), "key.next", lambda controller: controller.step()),
+    KeyboardShortcut(("s",), "key.settle", lambda controller: controller.settle()),
+    KeyboardShortcut(("u",), "key.undo", lambda controller: controller.undo()),
+    KeyboardShortcut(("r",), "key.redo", lambda controller: controller.redo()),
     KeyboardShortcut(("a",), "key.auto", _toggle("auto")),
-    KeyboardShortcut(("ArrowLeft",), "key.back", lambda board: board.seek_by(-1)),
-    KeyboardShortcut(("ArrowRight",), "key.forth", lambda board: board.seek_by(1)),
-    KeyboardShortcut(("[",), "key.earlier", lambda board: board.seek_notable(False)),
-    KeyboardShortcut(("]",), "key.later", lambda board: board.seek_notable(True)),
-    KeyboardShortcut(("p",), "key.play", lambda board: board.toggle_replay()),
-    KeyboardShortcut(("l",), "key.live", lambda board: board.toggle_live()),
-    KeyboardShortcut(("x",), "key.weak", lambda board: board.outage_search.toggle()),
-    KeyboardShortcut(("PageDown",), "key.script_next", lambda board: board.lecture.advance()),
-    KeyboardShortcut(("PageUp",), "key.script_back", lambda board: board.lecture.previous_scene()),
+    KeyboardShortcut(("ArrowLeft",), "key.back", lambda controller: controller.seek_by(-1)),
+    KeyboardShortcut(("ArrowRight",), "key.forth", lambda controller: controller.seek_by(1)),
+    KeyboardShortcut(("[",), "key.earlier", lambda controller: controller.seek_notable(False)),
+    KeyboardShortcut(("]",), "key.later", lambda controller: controller.seek_notable(True)),
+    KeyboardShortcut(("p",), "key.play", lambda controller: controller.toggle_replay()),
+    KeyboardShortcut(("l",), "key.live", lambda controller: controller.toggle_live()),
+    KeyboardShortcut((SEARCH_KEY,), "key.weak"),
+    KeyboardShortcut(("PageDown",), "key.script_next", lambda controller: controller.lecture.advance()),
+    KeyboardShortcut(("PageUp",), "key.script_back", lambda controller: controller.lecture.previous_scene()),
     KeyboardShortcut(("h", "."), "key.hidden", _toggle("hidden")),
-    KeyboardShortcut(("b",), "key.both", lambda board: board.lecture.toggle_bilingual()),
+    KeyboardShortcut(("b",), "key.both", lambda controller: controller.lecture.toggle_bilingual()),
     KeyboardShortcut(("+", "-"), "key.large", _toggle("large")),
-    KeyboardShortcut(("Escape",), "key.close", lambda board: board.dismiss()),
+    KeyboardShortcut(("Escape",), "key.close", lambda controller: controller.dismiss()),
 )
-
-DIGITS: Final = "123456789"
 
 
 HANDLED_KEYS: Final = (*(key for each in SHORTCUTS for key in each.keys), *PANEL_KEYS, *DIGITS)
 """All keys that a Board listens to."""
 
 
-def handle_key(board: "Board", key: str) -> None:
+def handle_key(controller: BoardController, key: str) -> None:
     """Carry out the shortcut of a key; other keys are ignored."""
-    if key in DIGITS and int(key) <= len(board.session.nodes):
-        board.open_menu(f"node:{board.session.nodes[int(key) - 1]}")
-    elif key in PANEL_KEYS:
+    if key in PANEL_KEYS:
         panel = PANEL_KEYS[key]
-        board.drawer.open("" if board.drawer.opened == panel else panel)
+        controller.panel = "" if controller.panel == panel else panel
     else:
         for each in SHORTCUTS:
-            if key in each.keys:
-                each.action(board)
+            if key in each.keys and each.action:
+                each.action(controller)
 
 
 class ShortcutsPanel:
     """The panel that lists all keys, in the learner's language."""
 
-    def __init__(self, _: "Board", lang: str) -> None:
+    def __init__(self, _: BoardController, lang: str) -> None:
         rows = [(" ".join(each.keys), translate(each.message, lang)) for each in SHORTCUTS]
         rows += [
             (key, translate("key.panel", lang, panel=translate(f"panel.{panel}", lang)))

@@ -1,11 +1,11 @@
 """The panel with a terminal: a command line for each node, with its history."""
 
 import re
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.shell_input import complete_line, split_commands
 from hasim.lab.model.shell_input import is_complete_command as is_complete
 from hasim.lab.model.user_actions import UserAction, create_run_action, format_prompt
@@ -13,9 +13,6 @@ from hasim.lab.widgets.base import add_description, create_label, update_traits
 from hasim.lab.widgets.terminal import TerminalWidget
 from hasim.session import Session
 from hasim.session.inputs import RunAction
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 MAX_COMMANDS = 50
 """The greatest number of commands that are shown with their output."""
@@ -27,11 +24,13 @@ COLOURS = re.compile(r"\x1b\[[0-9;]*[a-zA-Z]")
 class TerminalPanel:
     """A node to select, and its terminal; the arrow keys recall earlier commands."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._cleared: dict[str, int] = {}
         self._offers: tuple[str, ...] = ()
-        self._node = widgets.Dropdown(options=board.session.nodes, layout=widgets.Layout(width="9em", margin="2px"))
+        self._node = widgets.Dropdown(
+            options=controller.session.nodes, layout=widgets.Layout(width="9em", margin="2px")
+        )
         self._node.observe(lambda _: self.refresh(), "value")
         self._node.add_class("hasim-terminal-node")
         self.terminal = TerminalWidget(self._enter, self._complete, self._clear)
@@ -41,7 +40,7 @@ class TerminalPanel:
 
     def refresh(self) -> None:
         """Show the commands of the selected node and their output, and update the history."""
-        session, node = self._board.session, self._node.value
+        session, node = self._controller.session, self._node.value
         since = self._cleared[node] = min(self._cleared.get(node, 0), len(session.history))
         shown = format_transcript(session, node, since, self._lang)
         if self._offers:
@@ -64,10 +63,10 @@ class TerminalPanel:
         elif not is_complete(lines[-1]):
             self.terminal.set_input(text if text.endswith("\n") else f"{text}\n")
         else:
-            self._board.run_actions(lambda: _combine_lines(node, lines))
+            self._controller.run_actions(lambda: _combine_lines(node, lines))
 
     def _complete(self, text: str, at: int) -> None:
-        found = complete_line(self._board.session.world, self._node.value, text, at)
+        found = complete_line(self._controller.session.world, self._node.value, text, at)
         self._offers = found.candidates if found.line == text else ()
         if found.line != text:
             self.terminal.set_input(found.line, found.cursor)
@@ -76,7 +75,7 @@ class TerminalPanel:
     def _clear(self) -> None:
         """Clear the screen; the session keeps the output."""
         self._offers = ()
-        self._cleared[self._node.value] = len(self._board.session.history)
+        self._cleared[self._node.value] = len(self._controller.session.history)
         self.refresh()
 
 

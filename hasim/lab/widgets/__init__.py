@@ -1,1 +1,1 @@
-"""The widgets package."""
+"""Reusable widgets and HTML renderers. They observe the controller and never import the Board."""

@@ -6,7 +6,8 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
-from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.model.controller import BoardController
+from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 from hasim.views.palette import LIGHT
 
 NOTE_STYLE = (
@@ -15,10 +16,12 @@ NOTE_STYLE = (
 )
 
 
-class AutosaveBar:
+class AutosaveBar(ObservingView):
     """The messages and buttons; hidden while there is nothing to report."""
 
-    def __init__(self, autosave: Autosave, lang: str) -> None:
+    def __init__(self, controller: BoardController, autosave: Autosave) -> None:
+        super().__init__(controller)
+        lang = controller.lang
         self._autosave, self._lang = autosave, lang
         self._text = widgets.HTML()
         resume = create_button(translate("keep.resume", lang), self._resume, style="primary", icon="play")

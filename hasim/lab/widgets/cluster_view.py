@@ -12,8 +12,9 @@ import anywidget
 import traitlets
 
 from hasim.i18n import translate
-from hasim.lab import kernel
 from hasim.lab.libraries import call_when_loaded, get_plot_status
+from hasim.lab.model.errors import report_error
+from hasim.lab.notebook import CELL
 from hasim.lab.styles import load_css
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
@@ -80,7 +81,7 @@ class ClusterWidget(anywidget.AnyWidget):
         """Reply with the image, the reason why there is none, or a request to ask again."""
         reply: dict[str, object]
         with RENDER_LOCK:
-            if kernel.CURRENT.in_cell or request["revision"] != self.view_data["plot"]:
+            if CELL.is_running or request["revision"] != self.view_data["plot"]:
                 reply = {"retry": True}
             elif (status := get_plot_status(self.view_data["lang"])) or self.timeline is None:
                 call_when_loaded(self._invalidate_plot)
@@ -98,7 +99,7 @@ class ClusterWidget(anywidget.AnyWidget):
                 plot_timelines(timeline, figure=figure, lang=lang, recent=True)
                 plot = encode_figure(figure, pixel_ratio=request["ratio"])
         except Exception as error:  # Otherwise the previous image would pass for the current one.
-            return {"status": translate("report.failed", lang, error=f"{type(error).__name__}: {error}")}
+            return {"status": translate("report.failed", lang, error=report_error(error))}
         return {"src": plot.to_uri(), "alt": plot.alt_text}
 
     def _invalidate_plot(self) -> None:
@@ -182,7 +183,7 @@ class ClusterAnimator:
         self._send(session, name, self.animation, at_rest=not new, moved=moved, also=also)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
         self._next = session.initial_world, session.history
-        if not new or not kernel.CURRENT.in_cell:
+        if not new or not CELL.is_running:
             self.finish()
 
     def finish(self) -> ShownAnimation | None:

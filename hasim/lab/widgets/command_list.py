@@ -2,20 +2,19 @@
 
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import anywidget
 import traitlets
 
 from hasim.i18n import translate
-from hasim.lab.dock import find_variable_name
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.equivalent_commands import ToolCommands, find_last_equivalents
+from hasim.lab.model.errors import report_error
+from hasim.lab.notebook import find_variable_name
 from hasim.lab.styles import load_css
 from hasim.lab.widgets.base import update_traits
 from hasim.linux.shell_quoting import quote_command
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 STATIC = Path(__file__).parents[1] / "static"
 
@@ -47,9 +46,9 @@ class CommandList(anywidget.AnyWidget):
 class EquivalentCommandsBar:
     """A list of commands that is hidden while it is empty."""
 
-    def __init__(self, board: "Board") -> None:
-        self._board = board
-        self.widget = CommandList(board.lang)
+    def __init__(self, controller: BoardController) -> None:
+        self._controller = controller
+        self.widget = CommandList(controller.lang)
         self.widget.add_class("hasim-equivalents")
 
     def refresh(self) -> None:
@@ -58,11 +57,14 @@ class EquivalentCommandsBar:
         While the pictures are hidden, nothing is shown, because it could reveal what the command changed.
         """
         try:
-            session = self._board.session
+            session = self._controller.session
             said: ToolCommands = (
-                () if self._board.hidden else find_last_equivalents(session, find_variable_name(session, "session"))
+                ()
+                if self._controller.hidden
+                else find_last_equivalents(session, find_variable_name(session, "session"))
             )
-        except Exception:
+        except Exception as error:
+            report_error(error)
             said = ()
         self.widget.show(said)
         update_traits(self.widget.layout, display=None if said else "none")

@@ -2,63 +2,57 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.explain.explanation import Explanation
 from hasim.i18n import translate
-from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.model.controller import BoardController
+from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 from hasim.tools.equivalents.verbs import CRM, PCS
 
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
-    from hasim.pacemaker import World
 
+class ExplanationCard(ObservingView):
+    """Explains the controller's `explained` resource or node, and closes when the session changes."""
 
-class ExplanationCard:
-    """A box that holds an answer. It closes when the session changes, because the answer may then be wrong."""
-
-    def __init__(self, board: Board) -> None:
-        self._board = board
-        self._asked: World | None = None
-        self._about = ""
+    def __init__(self, controller: BoardController, show_scores: Callable[[str], None]) -> None:
+        super().__init__(controller)
+        self._world = controller.session.world
         self._text = widgets.HTML()
-        close = create_button(translate("why.close", board.lang), self.close, icon="times")
-        self._scores = create_button(translate("why.scores", board.lang), self.more, icon="calculator")
+        close = create_button(translate("why.close", controller.lang), self.close, icon="times")
+        self._scores = create_button(
+            translate("why.scores", controller.lang), lambda: show_scores(controller.explained), icon="calculator"
+        )
         self.widget = widgets.VBox([self._text, widgets.HBox([close, self._scores])])
         self.widget.layout.display = "none"
         self.widget.add_class("hasim-explanation")
+        self._observe(controller, "explained", self._show)
 
     @property
     def text(self) -> str:
-        """The answer that is shown, as HTML."""
+        """The explanation as HTML."""
         return str(self._text.value)
 
-    def ask(self, about: str) -> None:
-        """Show why a resource or a node is in its present state."""
-        board = self._board
-        self._asked, self._about = board.session.world, about
-        found = board.session.why(about, lang=board.lang)
-        update_traits(self._text, value=render_explanation(found, board.lang, board.tools))
-        update_traits(self._scores.layout, display="none" if about in board.session.nodes else None)
-        update_traits(self.widget.layout, display=None)
-
     def close(self) -> None:
-        """Hide the box."""
-        self._asked = None
-        update_traits(self.widget.layout, display="none")
+        """Hide the card."""
+        self._controller.explained = ""
 
     def refresh(self) -> None:
-        """Close the box if the session has changed since the question was asked."""
-        if self._asked is not None and self._asked is not self._board.session.world:
+        """Close the card if the explanation is out of date."""
+        if self._world is not self._controller.session.world:
             self.close()
 
-    def more(self) -> None:
-        """Open the panel with the scores of each node and the changes that would move the resource."""
-        self._board.drawer.open("why")
-        self._board.drawer.panel("why").ask(self._about)
+    def _show(self) -> None:
+        controller = self._controller
+        session, name = controller.session, controller.explained
+        if name:
+            self._world = session.world
+            explanation = session.why(name, lang=controller.lang)
+            update_traits(self._text, value=render_explanation(explanation, controller.lang, controller.tools))
+            update_traits(self._scores.layout, display="none" if name in session.nodes else None)
+        update_traits(self.widget.layout, display=None if name else "none")
 
 
 def render_explanation(found: Explanation, lang: str, tools: str = CRM) -> str:

@@ -3,13 +3,11 @@
 from html import escape
 
 from hasim.i18n import translate
-from hasim.lab.model.history import NotableEventIndex
-from hasim.lab.model.user_actions import format_prompt
+from hasim.lab.model.history import NotableEventIndex, describe_input
 from hasim.lab.widgets.base import PANEL_STYLE
 from hasim.pacemaker import World
 from hasim.pacemaker.event_text import describe_record
 from hasim.session import Session, Step
-from hasim.session.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.views.palette import LIGHT
 
 CONTEXT_INPUTS = 8
@@ -62,20 +60,3 @@ def _render_events(step: Step, lang: str) -> str:
 def _describe_with_time(step: Step, before: World, lang: str) -> str:
     """An input in words, with the simulated time at which it began."""
     return f"{before.time / 1000:.1f} s  {describe_input(step, before, lang)}"
-
-
-def describe_input(step: Step, before: World, lang: str) -> str:
-    """An input in words; a command as it was typed."""
-    match step.input.action:
-        case RunAction(at, line):
-            text = format_prompt(before, at) + line
-        case WriteAction(at, path, _):
-            text = format_prompt(before, at) + translate("panel.travel.write", lang, path=path)
-        case WaitAction(seconds):
-            text = translate("panel.travel.wait", lang, seconds=f"{seconds:g}")
-        case SettleAction():
-            text = translate("panel.travel.settle", lang)
-        case FaultAction(kind, where):
-            names = [", ".join(value) if isinstance(value, list) else str(value) for value in where.values()]
-            text = f"{kind} {', '.join(names)}"
-    return text

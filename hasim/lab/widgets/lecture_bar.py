@@ -1,22 +1,20 @@
 """The bar for lectures: Back and Next, the position in the script, and the way back to the notebook's text."""
 
 from html import escape
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.i18n import translate
-from hasim.lab.widgets.base import create_button, update_traits
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
+from hasim.lab.model.controller import BoardController
+from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 
 
-class LectureBar:
+class LectureBar(ObservingView):
     """Back, and one button that goes on: to the next scene, to the hidden outcome, or back to the script."""
 
-    def __init__(self, board: "Board") -> None:
-        self._board, lang, lecture = board, board.lang, board.lecture
+    def __init__(self, controller: BoardController) -> None:
+        super().__init__(controller)
+        lang, lecture = controller.lang, controller.lecture
         self._back = create_button(translate("teach.back", lang), lecture.previous_scene, icon="chevron-left")
         self._next = create_button(
             translate("teach.next", lang), lecture.advance, style="primary", icon="chevron-right"
@@ -38,22 +36,22 @@ class LectureBar:
         self.widget.add_class("hasim-script")
 
     def _leave_large_mode(self) -> None:
-        self._board.large = False
+        self._controller.large = False
 
     def refresh(self) -> None:
         """Update the position, and show the buttons that apply."""
-        lecture, board = self._board.lecture, self._board
+        lecture, controller = self._controller.lecture, self._controller
         position, last = lecture.position, len(lecture.scenes)
-        astray = lecture.is_off_script and not board.hidden
+        astray = lecture.is_off_script and not controller.hidden
         shown = {
-            self._back: last, self._next: last and not board.hidden and not astray, self._reveal: board.hidden,
-            self._resume: astray, self._position: last, self._both: last and board.large, self._text: board.large,
-            self.widget: last or board.hidden or board.large,
+            self._back: last, self._next: last and not controller.hidden and not astray, self._reveal: controller.hidden,
+            self._resume: astray, self._position: last, self._both: last and controller.large, self._text: controller.large,
+            self.widget: last or controller.hidden or controller.large,
         }  # fmt: skip
         for made, wanted in shown.items():
             update_traits(made.layout, display=None if wanted else "none")
         update_traits(self._back, disabled=not position and not astray)
         update_traits(self._next, disabled=position == last)
-        where = translate("teach.where", board.lang, position=position, last=last)
-        lost = f"<b>{escape(translate('teach.astray', board.lang))}</b> " if astray else ""
+        where = translate("teach.where", controller.lang, position=position, last=last)
+        lost = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if astray else ""
         update_traits(self._position, value=lost + escape(where))

@@ -2,34 +2,29 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable
 from itertools import count
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.analysis.formatters.outages_text import describe_finding
 from hasim.i18n import translate
-from hasim.lab.widgets.base import create_button, dispose, update_traits
-from hasim.lab.widgets.outage_report import render_failover_table, render_finding, render_search_status
-from hasim.linux.time_formats import to_local_time
+from hasim.lab.model.controller import BoardController
+from hasim.lab.widgets.base import ObservingView, create_button, dispose, update_traits
 
 if TYPE_CHECKING:
     from hasim.analysis import OutageFinding
-    from hasim.analysis.outage_report import ExplainedFinding
-    from hasim.lab.board import Board
     from hasim.lab.model.background_search import BackgroundSearch
+    from hasim.lab.widgets.search_results import SearchResultsBox
 
 
-class OutageSearchControl:
+class OutageSearchControl(ObservingView):
     """`create_button` stands among the Board's buttons, `widget` is the place for the box with what was found.
 
     A finding that is played happens in a branch of its own; `back` returns to where the Board was.
     """
 
-    def __init__(self, board: Board) -> None:
-        self.board = board
+    def __init__(self, controller: BoardController) -> None:
+        super().__init__(controller)
         self.search: BackgroundSearch | None = None
         self.replay_branch = ""
         """The branch in which a finding is looked at, "" for none."""
@@ -37,8 +32,8 @@ class OutageSearchControl:
         """Whether there is a button, and a key."""
         self._home = ""
         self._box: SearchResultsBox | None = None
-        self.button = create_button(translate("weak.find", board.lang), self.toggle, icon="search")
-        self.button.tooltip = translate("weak.find.tip", board.lang)
+        self.button = create_button(translate("weak.find", controller.lang), self.toggle, icon="search")
+        self.button.tooltip = translate("weak.find.tip", controller.lang)
         self.button.add_class("hasim-outages-find")
         self.widget = widgets.VBox(layout=widgets.Layout(display="none"))
         self.widget.add_class("hasim-outages")
@@ -52,23 +47,24 @@ class OutageSearchControl:
         """Search the cluster as it is at this moment, or stop the search that runs."""
         if self.search is not None and self.search.is_running:
             self.search.stop()
-        elif self.enabled and not self.board.hidden:
+        elif self.enabled and not self._controller.hidden:
             self.start()
 
     def start(self) -> None:
         """Begin anew; what was found before is forgotten."""
         from hasim.lab.model.background_search import BackgroundSearch
+        from hasim.lab.widgets.search_results import SearchResultsBox
 
         self.close()
-        self.search = BackgroundSearch(self.board.session, self.board.lang, self._on_progress)
-        self._box = SearchResultsBox(self, self.search)
+        self.search = BackgroundSearch(self._controller.session, self._controller.lang, self._on_progress)
+        self._box = SearchResultsBox(self._controller, self, self.search)
         self.widget.children = (self._box.widget,)
         self.refresh()
         self.search.resume()
 
     def close(self) -> None:
         """End the search and remove the box; a finding that is looked at is left first."""
-        if self.replay_branch == self.board.branches.name:
+        if self.replay_branch == self._controller.branches.name:
             self.leave_replay()
         if self.search is not None:
             self.search.stop()
@@ -82,17 +78,17 @@ class OutageSearchControl:
     def _on_progress(self) -> None:
         """The search has tried something, or rests."""
         busy = self.search is not None and self.search.is_running
-        update_traits(self.button, description=translate("weak.stop" if busy else "weak.find", self.board.lang))
+        update_traits(self.button, description=translate("weak.stop" if busy else "weak.find", self._controller.lang))
         update_traits(self.button, icon="stop" if busy else "search")
         if self._box is not None:
             self._box.show_progress()
 
     def refresh(self) -> None:
         """Follow the Board; while the outcome of a step is hidden, nothing here may tell it."""
-        update_traits(self.widget.layout, display="none" if self._box is None or self.board.hidden else None)
-        update_traits(self.button, disabled=self.board.hidden)
+        update_traits(self.widget.layout, display="none" if self._box is None or self._controller.hidden else None)
+        update_traits(self.button, disabled=self._controller.hidden)
         update_traits(self.button.layout, display=None if self.enabled else "none")
-        if self.replay_branch not in ("", self.board.branches.name):
+        if self.replay_branch not in ("", self._controller.branches.name):
             self.replay_branch = ""
         if self._box is not None:
             self._box.refresh()
@@ -103,124 +99,15 @@ class OutageSearchControl:
         """Let it happen on the Board, in a branch from the moment that was searched; `words` are for the log."""
         if self.search is None:
             return
-        branches = self.board.branches
-        names = (translate("weak.branch", self.board.lang, number=number) for number in count(1))
+        branches = self._controller.branches
+        names = (translate("weak.branch", self._controller.lang, number=number) for number in count(1))
         name = next(each for each in names if each not in branches.names)
         self._home = branches.name
         inputs = [each for event in finding.trace.inputs for each in event]
-        self.board.replay_on_branch(name, self.search.session.fork(name), inputs, words)
+        self._controller.replay_on_branch(name, self.search.session.fork(name), inputs, words)
         self.replay_branch = name
         self.refresh()
 
     def leave_replay(self) -> None:
         """Return to where the Board was before, and forget the branch."""
-        self.board.discard_branch(self.replay_branch, self._home)
-
-
-REFRESH_INTERVAL: Final = 0.3
-"""Seconds between two changes of the numbers."""
-
-
-class _FindingRow:
-    """A finding, and the button that plays it."""
-
-    def __init__(self, box: SearchResultsBox, told: ExplainedFinding) -> None:
-        self._box, self._told = box, told
-        self._text = widgets.HTML()
-        play = box.create_button("play", lambda: box.play(self._told), "play")
-        self.widget = widgets.HBox([self._text, play])
-        self.widget.add_class("hasim-outages-finding")
-
-    def show(self, told: ExplainedFinding) -> None:
-        """Show what is known of it by now."""
-        self._told = told
-        update_traits(self._text, value=render_finding(told, self._box.lang))
-
-
-class SearchResultsBox:
-    """Follows a search. While a finding is looked at, only that finding and the way back are shown."""
-
-    def __init__(self, finder: OutageSearchControl, hunt: BackgroundSearch) -> None:
-        self.lang = finder.board.lang
-        self._control, self._search = finder, hunt
-        self._rows: dict[object, _FindingRow] = {}
-        self._last = time.monotonic()
-        self._in_view = False
-        self._state, self._effects, self._seen = widgets.HTML(), widgets.HTML(), widgets.HTML()
-        self._effects.add_class("hasim-outages-effects")
-        self._stop = self.create_button("stop", self._toggle, "stop")
-        self._table = widgets.ToggleButton(description=translate("weak.table", self.lang), icon="table")
-        self._table.layout = widgets.Layout(width="auto", margin="2px")
-        self._table.add_class("hasim-outages-table")
-        self._table.observe(lambda _: self.refresh(), "value")
-        close = create_button(translate("why.close", self.lang), finder.close, icon="times")
-        self._found = widgets.VBox()
-        self._found.add_class("hasim-outages-results")
-        buttons = widgets.HBox([self._stop, self._table, close])
-        self._all = widgets.VBox([self._state, buttons, self._effects, self._found])
-        self._back = self.create_button("back", self._return, "undo")
-        self._visit = widgets.VBox([self._seen, self._back])
-        self.widget = widgets.VBox([self._visit, self._all])
-
-    def create_button(self, key: str, press: Callable[[], None], icon: str) -> widgets.Button:
-        """A button of the box."""
-        made = create_button(translate(f"weak.{key}", self.lang), press, icon=icon)
-        made.add_class(f"hasim-outages-{key}")
-        return made
-
-    def _toggle(self) -> None:
-        (self._search.stop if self._search.is_running else self._search.resume)()
-
-    def play(self, told: ExplainedFinding) -> None:
-        """Let a finding happen on the Board."""
-        update_traits(self._seen, value=render_finding(told, self.lang))
-        self._control.replay(told.finding, describe_finding(told.finding, self.lang))
-        self._back.focus()
-
-    def _return(self) -> None:
-        self._control.leave_replay()
-        self._stop.focus()
-
-    def show_progress(self) -> None:
-        """Show how the search goes on; while it runs, the page is told now and then only."""
-        if self._search.is_running and time.monotonic() - self._last < REFRESH_INTERVAL:
-            return
-        if not self._in_view:  # by now the page has the box: the focus brings it into view, and the keyboard to it
-            self._in_view = True
-            self._stop.focus()
-        self.refresh()
-
-    def refresh(self) -> None:
-        """Show what is new."""
-        self._last = time.monotonic()
-        visiting = bool(self._control.replay_branch)
-        update_traits(self._visit.layout, display=None if visiting else "none")
-        update_traits(self._all.layout, display="none" if visiting else None)
-        self._show_state()
-        self._show_findings()
-        check = self._search.analysis
-        rows = check.failover_table if self._table.value and check is not None else ()
-        update_traits(self._effects, value=render_failover_table(rows, self.lang) if rows else "")
-        update_traits(self._found.layout, display="none" if rows else None)
-
-    def _show_state(self) -> None:
-        hunt, board = self._search, self._control.board
-        error = board.fault_of_ours(hunt.error) if hunt.error is not None else ""
-        earlier = ""
-        if not self._control.replay_branch and board.session.world is not hunt.initial_world:
-            clock = f"{to_local_time(hunt.initial_world.now, hunt.initial_world.timezone):%H:%M:%S}"
-            earlier = translate("weak.earlier", self.lang, clock=clock)
-        update_traits(self._state, value=render_search_status(hunt, self.lang, error, earlier))
-        key, icon = ("stop", "stop") if hunt.is_running else ("go_on", "search")
-        update_traits(self._stop, description=translate(f"weak.{key}", self.lang), icon=icon, disabled=hunt.is_finished)
-
-    def _show_findings(self) -> None:
-        """Keep the buttons of what was found before, so that the focus stays where it is."""
-        found = {each.finding.trace.events: each for each in self._search.findings}
-        for key in set(self._rows) - set(found):
-            dispose(self._rows.pop(key).widget)
-        for key, told in found.items():
-            if key not in self._rows:
-                self._rows[key] = _FindingRow(self, told)
-            self._rows[key].show(told)
-        update_traits(self._found, children=tuple(self._rows[key].widget for key in found))
+        self._controller.discard_branch(self.replay_branch, self._home)

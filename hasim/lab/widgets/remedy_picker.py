@@ -3,20 +3,17 @@
 from collections.abc import Sequence
 from html import escape
 from itertools import chain, count
-from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
 from hasim.i18n import format_list, translate
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
 from hasim.session.verbs import require_admin_node
 from hasim.views.palette import LIGHT
-
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
 OFFER = (
@@ -28,8 +25,8 @@ CHOSEN, OTHER = LIGHT.accent, LIGHT.muted
 class RemedyPicker:
     """A node to select, the offers for it, the selected offer, and two buttons that carry it out."""
 
-    def __init__(self, board: "Board", lang: str) -> None:
-        self._board, self._lang = board, lang
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
         self._resource: str | None = None
         self._found: RemedySearchResult | None = None
         self._following = False
@@ -52,7 +49,7 @@ class RemedyPicker:
         nothing = (translate("ways.nowhere", self._lang), "")
         self._following = True
         try:
-            set_options(self._node, (nothing, *((name, name) for name in self._board.session.nodes)))
+            set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
         finally:
             self._following = False
         self._search()
@@ -61,7 +58,7 @@ class RemedyPicker:
         """Compute the offers, if a node is selected."""
         if self._following:
             return
-        session = self._board.session
+        session = self._controller.session
         cib = session.cib()
         self._found = None
         if cib is not None and self._resource and self._node.value:
@@ -91,37 +88,37 @@ class RemedyPicker:
         """Make the changes of the selected offer, one after the other; one Undo takes all of them back."""
         offer = self._get_selected()
         if offer is not None:
-            self._board.run_actions(lambda: _combine_changes(self._board, offer.changes))
+            self._controller.run_actions(lambda: _combine_changes(self._controller, offer.changes))
 
     def apply_on_branch(self) -> None:
         """Make the changes of the selected offer on a new branch; the present one stays as it is."""
         if self._get_selected() is not None and self._found is not None:
             offer = self._get_selected()
-            self._board.fork_branch(self._choose_branch_name(self._found))
-            if offer is not None and not self._board.outcome.error:
-                self._board.run_actions(lambda: _combine_changes(self._board, offer.changes))
+            self._controller.fork_branch(self._choose_branch_name(self._found))
+            if offer is not None and not self._controller.outcome.error:
+                self._controller.run_actions(lambda: _combine_changes(self._controller, offer.changes))
 
     def _choose_branch_name(self, found: RemedySearchResult) -> str:
         name = translate("ways.branch", self._lang, resource=found.resource, node=found.node)
-        taken = self._board.branches.names
+        taken = self._controller.branches.names
         return next(each for each in chain((name,), (f"{name} {number}" for number in count(2))) if each not in taken)
 
 
-def _combine_changes(board: "Board", changes: Sequence[RemedyChange]) -> UserAction:
+def _combine_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> UserAction:
     """The changes as one deed; the cluster settles between them."""
     deeds: list[UserAction] = []
     for each in changes:
-        settle = UserAction({"settle": True}, translate("board.settle.command", board.lang))
-        deeds += [_create_action(board, each), settle]
+        settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
+        deeds += [_create_action(controller, each), settle]
     *first, last = deeds[:-1]
     return UserAction(last.data, last.note, tuple(first))
 
 
-def _create_action(board: "Board", change: RemedyChange) -> UserAction:
+def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:
     """The command of a change, typed on its node; if that machine is off, it is switched on instead."""
-    if change.node and board.session.world.machines[change.node].power == "off":
-        return create_power_action(change.node, True, board.lang)
-    return create_run_action(change.node or require_admin_node(board.session.world, board.lang), change.crm)
+    if change.node and controller.session.world.machines[change.node].power == "off":
+        return create_power_action(change.node, True, controller.lang)
+    return create_run_action(change.node or require_admin_node(controller.session.world, controller.lang), change.crm)
 
 
 def render_remedies(found: RemedySearchResult, chosen: int | None, lang: str) -> str:

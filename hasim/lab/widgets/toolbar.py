@@ -6,42 +6,40 @@ same place of the screen is the same button every time.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import ipywidgets as widgets
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
 from hasim.lab.model.context_menu import find_top_level_id
+from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import choose_resource, find_kill_node, list_movable
-from hasim.lab.widgets.base import create_button, update_traits
+from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 from hasim.session import SessionError
 from hasim.session.verbs import read_resources
 from hasim.views.scheduler_input import find_scheduler_input
 
-if TYPE_CHECKING:
-    from hasim.lab.board import Board
 
-
-class Toolbar:
+class Toolbar(ObservingView):
     """Buttons that kill, clean up or move the selected resource, and that undo the last step."""
 
-    def __init__(self, board: Board) -> None:
-        self._board, lang = board, board.lang
+    def __init__(self, controller: BoardController, search_button: widgets.Button) -> None:
+        super().__init__(controller)
+        lang = controller.lang
         slim = widgets.Layout(width="auto", margin="2px")
         self._resource = widgets.Dropdown(options=[], layout=widgets.Layout(width="8em", margin="2px"))
         self._resource.observe(lambda _: self._update_buttons(), "value")
-        self._node = widgets.Dropdown(options=list(board.session.nodes), layout=slim)
+        self._node = widgets.Dropdown(options=list(controller.session.nodes), layout=slim)
         self._kill = create_button(translate("live.kill", lang), self._on_kill, style="danger", icon="bolt")
         self._cleanup = create_button(
             translate("live.cleanup", lang),
-            lambda: board.call_from_widget(board.cleanup, self._selected),
+            lambda: controller.call_from_widget(controller.cleanup, self._selected),
             icon="eraser",
         )
         self._move = create_button(translate("live.move", lang), self._on_move, icon="arrow-right")
-        self._undo = create_button(translate("board.undo", lang), board.undo, icon="undo")
+        self._undo = create_button(translate("board.undo", lang), controller.undo, icon="undo")
         self._more = widgets.ToggleButton(description=translate("live.more", lang), icon="ellipsis-h", layout=slim)
-        self._more.observe(lambda event: board.advanced_controls.open(event["new"]), "value")
+        self._more.observe(lambda event: setattr(controller, "expanded", event["new"]), "value")
+        self._observe(controller, "expanded", self.refresh)
         for made, key in (
             (self._resource, "resource"), (self._kill, "kill"), (self._cleanup, "cleanup"), (self._move, "move"),
             (self._node, "target"), (self._undo, "undo"), (self._more, "more"),
@@ -49,7 +47,7 @@ class Toolbar:
             made.add_class(f"hasim-act-{key}")
         move = widgets.HBox([self._move, self._node])
         self._verbs = widgets.HBox([self._resource, self._kill, self._cleanup, move])
-        self.widget = widgets.HBox([self._undo, self._verbs, self._more, board.outage_search.button])
+        self.widget = widgets.HBox([self._undo, self._verbs, self._more, search_button])
         self.widget.add_class("hasim-toolbar")
 
     @property
@@ -57,26 +55,26 @@ class Toolbar:
         return str(self._resource.value or "")
 
     def _on_kill(self) -> None:
-        self._board.call_from_widget(
-            self._board.kill, self._selected, find_kill_node(self._board.session, self._selected)
+        self._controller.call_from_widget(
+            self._controller.kill, self._selected, find_kill_node(self._controller.session, self._selected)
         )
 
     def _on_move(self) -> None:
-        cib = self._board.session.cib()
+        cib = self._controller.session.cib()
         whole = find_top_level_id(cib, self._selected) if cib is not None else self._selected
         node = str(self._node.value)
-        self._board.call_from_widget(self._board.move, whole, node, self._needs_force(whole, node))
+        self._controller.call_from_widget(self._controller.move, whole, node, self._needs_force(whole, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
         """Return whether stickiness would defeat a plain move, and a forced one (which leaves a ban) would succeed."""
-        trial = self._board.session.fork()
+        trial = self._controller.session.fork()
         resource = read_resources(trial.world).get(name)
         if resource is None or sum(leaf.stickiness for leaf in resource.leaves()) < INFINITY:
             return False
         if any(active.name == node for active in resource.active_on):
             return False
         try:
-            trial.move(name, node, force=True, settle=False, tools=self._board.tools)
+            trial.move(name, node, force=True, settle=False, tools=self._controller.tools)
         except SessionError:
             return False
         scheduled = find_scheduler_input(trial)
@@ -85,20 +83,25 @@ class Toolbar:
 
     def _update_buttons(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""
-        if self._board.hidden:
+        if self._controller.hidden:
             return
-        session = self._board.session
+        session = self._controller.session
         update_traits(self._kill, disabled=find_kill_node(session, self._selected) is None)
         here = {node for nodes in (session.running().get(self._selected, ()),) for node in nodes}
         target = next((node for node in session.nodes if node not in here), session.nodes[0])
         update_traits(self._node, value=target)
 
-    def refresh(self, *, hidden: bool = False) -> None:
-        """Update the row from the session; with `hidden`, whatever would reveal the outcome stays as it is."""
-        session = self._board.session
+    def dispose(self) -> None:
+        """Close all widgets except the search button, which the next toolbar reuses."""
+        self.widget.children = self.widget.children[:-1]
+        super().dispose()
+
+    def refresh(self) -> None:
+        """Update the buttons, except those that would reveal a hidden result."""
+        session = self._controller.session
         update_traits(self._undo, disabled=not session.can_undo)
-        update_traits(self._more, value=self._board.advanced_controls.opened)
-        if hidden:
+        update_traits(self._more, value=self._controller.expanded)
+        if self._controller.hidden:
             return
         resources = list_movable(session)
         if tuple(self._resource.options) != resources:

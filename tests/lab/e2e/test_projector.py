@@ -63,11 +63,14 @@ def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
         page.wait_for_selector(".hasim-fullscreen .hs-diagram:visible")
         if lang == "ja":
             page.keyboard.press("b")  # notes in both languages, which take more room
-        last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.lecture.scenes), 0, False)")
+        last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.controller.lecture.scenes), 0, False)")
         while hidden or position < last:
             page.keyboard.press("PageDown")
             # The key and the query travel separately, so ask until the key has arrived.
-            states = (browser.evaluate_in_kernel(page, "(board.lecture.position, board.hidden)") for _ in range(2000))
+            states = (
+                browser.evaluate_in_kernel(page, "(board.controller.lecture.position, board.hidden)")
+                for _ in range(2000)
+            )
             position, hidden = next(filter((position, hidden).__ne__, states))
             for width, height in SIZES:
                 page.set_viewport_size({"width": width, "height": height})

@@ -17,7 +17,7 @@ ALL = list_demos()
 def script(name: str) -> tuple[Session, list[LectureScene]]:
     """A fresh session, and the scenes."""
     board = demo(name, lang="en")
-    return board.session, board.lecture.scenes
+    return board.session, board.controller.lecture.scenes
 
 
 def test_each_lesson_has_its_lecture() -> None:
@@ -59,8 +59,8 @@ def test_lecture_matches_expected_placement(name: str) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_demo_uses_requested_language(lang: str) -> None:
     board = demo("05-scores", lang=lang)
-    board.lecture.next_scene()
-    assert board.lecture.note == {lang: board.lecture.scenes[0].get_note(lang)}
+    board.controller.lecture.next_scene()
+    assert board.controller.lecture.note == {lang: board.controller.lecture.scenes[0].get_note(lang)}
     assert board.session.lang == lang
 
 

@@ -37,20 +37,20 @@ def test_board_does_not_reveal_setup(name: str) -> None:
     board = exercise(name, lang="en").board
     session = board.session
     for key in ("terminal", "events", "travel"):
-        board.drawer.open(key)
+        board.view.drawer.open(key)
     assert [terminal.format_transcript(session, node) for node in session.nodes] == ["", ""]
     assert [terminal.list_command_history(session, node) for node in session.nodes] == [(), ()]
     assert list(iter_event_rows(session)) == []
     assert find_last_equivalents(session) == ()
-    assert "crm " not in render_history(session, "en", board.notable_events)
+    assert "crm " not in render_history(session, "en", board.controller.notable_events)
     assert "crm " not in render_report(session, "en").partition('<section id="file"')[0]
     start = session.world
     for back in (
         board.undo,
-        board.reset,
-        board.split_last_wait,
-        lambda: board.seek(-1),
-        lambda: board.seek_notable(forth=False),
+        board.controller.reset,
+        board.controller.split_last_wait,
+        lambda: board.controller.seek(-1),
+        lambda: board.controller.seek_notable(forth=False),
     ):
         back()
         assert board.session.world is start

@@ -45,11 +45,11 @@ def test_a_command_given_in_any_way_moves_the_board_of_its_session(start: Sessio
     boards = [Board(start.fork("")) for _ in range(2)]
     boards[0].session.run("node1", "hostname")
     boards[1].session.fault("power-off", node="node2")
-    assert [each.is_stale for each in boards] == [True, True]
+    assert [each.controller.is_stale for each in boards] == [True, True]
     magics.post_run_cell()
-    assert [each.is_stale for each in boards] == [False, False]
+    assert [each.controller.is_stale for each in boards] == [False, False]
     magics.on("node1", "crm node standby node1")
-    assert boards[1].outcome.lines == ["[root@node1 ~]# crm node standby node1"]
+    assert boards[1].controller.outcome.lines == ["[root@node1 ~]# crm node standby node1"]
 
 
 @pytest.mark.parametrize(

@@ -39,12 +39,12 @@ def files(folder: str) -> list[str]:
 
 
 def bar(board: Board) -> str:
-    assert board._autosave_bar is not None
-    return str(board._autosave_bar._text.value)
+    assert board.view._autosave_bar is not None
+    return str(board.view._autosave_bar._text.value)
 
 
 def test_nothing_is_kept_outside_a_notebook_unless_asked_for(folder: str) -> None:
-    assert Board(Session("bare")).autosave is None
+    assert Board(Session("bare")).controller.autosave is None
 
 
 def test_each_input_is_in_the_file_at_once_also_one_from_a_cell(folder: str) -> None:
@@ -68,8 +68,8 @@ def test_a_board_made_again_offers_to_resume(folder: str, lang: str) -> None:
     again = make(folder, lang=lang)
     assert again.session.history == ()
     assert {"en": "2 inputs were kept", "ja": "入力 2 件"}[lang] in bar(again)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert bar(again) == ""
     assert (len(again.session.history), len(again.session.redo_stack)) == (1, 1)
     assert again.session.dumps() == board.session.dumps()
@@ -82,40 +82,40 @@ def test_all_branches_come_back(folder: str) -> None:
     board = make(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
-    board.seek(1)
-    board.fork_branch("other")
+    board.controller.seek(1)
+    board.controller.fork_branch("other")
     board.session.wait(9)
-    board.seek(1)
-    board.switch_branch("main")
+    board.controller.seek(1)
+    board.controller.switch_branch("main")
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
-    assert again.branches.names == ("main", "other")
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
+    assert again.controller.branches.names == ("main", "other")
     for name in ("main", "other"):
-        again.switch_branch(name)
-        board.switch_branch(name)
+        again.controller.switch_branch(name)
+        board.controller.switch_branch(name)
         assert again.session.dumps() == board.session.dumps()
         assert [step.input for step in again.session.redo_stack] == [step.input for step in board.session.redo_stack]
     again.session.wait(5)
     third = make(folder)
-    assert third.autosave is not None
-    assert third.autosave.resumable is not None
-    assert third.autosave.resumable.current_name == "other"
+    assert third.controller.autosave is not None
+    assert third.controller.autosave.resumable is not None
+    assert third.controller.autosave.resumable.current_name == "other"
 
 
 def test_predictions_come_back_too(folder: str) -> None:
     board = make(folder, "tutorial")
-    board.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
+    board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.session.wait(1)
-    board.prediction_log.reveal(board.session)
-    board.prediction_log.add(Prediction(ClusterQuestion("fail_count", "httpd", "node1"), "3", 1.0))
+    board.controller.prediction_log.reveal(board.session)
+    board.controller.prediction_log.add(Prediction(ClusterQuestion("fail_count", "httpd", "node1"), "3", 1.0))
     again = make(folder, "tutorial")
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
-    assert again.prediction_log.graded == board.prediction_log.graded != []
-    assert again.prediction_log.pending == board.prediction_log.pending != ()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
+    assert again.controller.prediction_log.graded == board.controller.prediction_log.graded != []
+    assert again.controller.prediction_log.pending == board.controller.prediction_log.pending != ()
     again.open(Session("bare"))
-    assert (again.prediction_log.graded, again.prediction_log.pending) == ([], ())
+    assert (again.controller.prediction_log.graded, again.controller.prediction_log.pending) == ([], ())
 
 
 def test_nonsense_among_kept_predictions_is_left_out() -> None:
@@ -129,8 +129,8 @@ def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: 
     board = make(folder)
     board.session.wait(1)
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._decline()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._decline()
     again.session.wait(7)
     first, second = files(folder)
     assert "earlier-1" in second or "earlier-1" in first
@@ -156,10 +156,10 @@ def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
         board.session.wait(seconds)
     again = make(folder)
     again.session.wait(1)
-    assert again.autosave is not None
-    assert again.autosave.resumable is not None
+    assert again.controller.autosave is not None
+    assert again.controller.autosave.resumable is not None
     again.session.wait(2)
-    again.refresh()
+    again.controller.refresh()
     assert bar(again) == ""
     again.session.wait(3)
     (name,) = files(folder)
@@ -173,7 +173,7 @@ def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, mo
     other = make(folder, "two-servers")
     assert "began differently" in bar(other)
     other.session.wait(2)
-    other.refresh()
+    other.controller.refresh()
     assert "earlier-1" in bar(other)
     assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {
         board.session.dumps(),
@@ -189,12 +189,12 @@ def test_resuming_a_session_that_began_differently_brings_its_machines(
     board.open(Session("two-servers", nodes=["a", "b", "c"]))
     board.power("b", False)
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert again.session.nodes == ("a", "b", "c")
     assert again.session.history[0].input.to_json() == {"fault": "power-off", "node": "b"}
     again.power("b", True)
-    assert again.outcome.error == ""
+    assert again.controller.outcome.error == ""
 
 
 def test_opening_another_session_keeps_the_present_one_in_a_file_of_its_own(folder: str) -> None:
@@ -227,8 +227,8 @@ def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
     text = '{"hasim": 1, "scenario": "bare", "lang": "en"}\n{"at": "nobody", "run": "ls"}\n'
     Path(folder, name).write_text(text, encoding="utf-8")
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert "nobody" in bar(again)
     assert again.session.history == ()
     again.session.wait(2)
@@ -242,8 +242,8 @@ def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
     with Path(folder, name).open("a") as file:
         file.write('{"at": "node1", "ru')
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert "was not finished" in bar(again)
     assert again.session.dumps() == board.session.dumps()
 
@@ -300,8 +300,10 @@ def test_a_board_says_that_another_kernel_has_the_file(folder: str, lang: str) -
     other = make(folder, lang=lang)
     board.session.wait(1)
     other.session.wait(2)
-    other.refresh()
-    (name,) = {Path(str(other.autosave and other.autosave.journal.path)).name} - {files(folder)[0]}
+    other.controller.refresh()
+    (name,) = {Path(str(other.controller.autosave and other.controller.autosave.journal.path)).name} - {
+        files(folder)[0]
+    }
     assert name.endswith(".other-1.hasim.jsonl")
     assert name in bar(other)
     assert bar(board) == ""
@@ -317,8 +319,8 @@ def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> Non
     file.write_text(file.read_text(encoding="utf-8").replace('"wait": 2', '"wait": "two"'), encoding="utf-8")
     text = file.read_text(encoding="utf-8")
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert [step.input.to_json() for step in again.session.history] == [{"wait": 1}]
     assert "up to its input 1" in bar(again)
     assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
@@ -333,8 +335,8 @@ def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
     first, second, third = file.read_text(encoding="utf-8").splitlines()
     file.write_text("\n".join([first, second, third.replace(third[-10:-2], "00000000"), ""]), encoding="utf-8")
     again = make(folder)
-    assert again._autosave_bar is not None
-    again._autosave_bar._resume()
+    assert again.view._autosave_bar is not None
+    again.view._autosave_bar._resume()
     assert "From input 2 on" in bar(again)
 
 

@@ -122,8 +122,8 @@ def _resumes(start: Session, folder: str, expected: State) -> None:
     board = Board(start.fork(""), autosave=folder)
     if expected == ((), ()):
         return
-    assert board._autosave_bar is not None
-    board._autosave_bar._resume()
+    assert board.view._autosave_bar is not None
+    board.view._autosave_bar._resume()
     assert state(board.session) == expected
 
 
@@ -144,8 +144,8 @@ for number in range(1, 10_000):
     os.write(said, b".")
 """
 RESUME = """
-offer = board.autosave.offer
-board._bar._resume()
+offer = board.controller.autosave.resumable
+board.view._autosave_bar._resume()
 import json
 print(json.dumps([[step.input.to_json() for step in steps] for steps in (board.session.history, board.session.redo_stack)]))
 """

@@ -11,7 +11,7 @@ from tests.lab.board_inspection import get_selectable
 
 
 def keys(board: Board, pick: str) -> list[str]:
-    return [offer.key for offer in list_menu_items(board, Selection.parse(pick))]
+    return [offer.key for offer in list_menu_items(board.controller, Selection.parse(pick))]
 
 
 def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
@@ -25,19 +25,19 @@ def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
         "unplug",
         "why",
     ]
-    board.run_menu_item("node:node1", "standby")
-    board.run_menu_item("node:node1", "unplug")
+    board.view.run_menu_item("node:node1", "standby")
+    board.view.run_menu_item("node:node1", "unplug")
     assert keys(board, "node:node1") == ["online", "power-off", "broken", "plug", "why"]
-    board.run_menu_item("node:node1", "power-off")
+    board.view.run_menu_item("node:node1", "power-off")
     assert keys(board, "node:node1") == ["power-on", "why"]
 
 
 def test_a_resource_is_killed_moved_with_its_group_and_released(board: Board) -> None:
     assert keys(board, "resource:httpd@node1") == ["why", "kill:httpd", "cleanup", "move:node2", "force:node2"]
-    board.run_menu_item("resource:httpd@node1", "force:node2")
+    board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
     assert "unmove" in keys(board, "resource:httpd@node2")
-    board.run_menu_item("resource:httpd@node2", "unmove")
+    board.view.run_menu_item("resource:httpd@node2", "unmove")
     assert "unmove" not in keys(board, "resource:httpd@node2")
 
 
@@ -48,9 +48,9 @@ def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
         ("host:192.168.0.1", "host-down", "host-up"),
     ):
         before = board.session.world.network
-        board.run_menu_item(pick, broken)
+        board.view.run_menu_item(pick, broken)
         assert board.session.world.network != before, pick
-        board.run_menu_item(pick, mended)
+        board.view.run_menu_item(pick, mended)
         assert board.session.world.network.cuts == before.cuts, pick
         assert board.session.world.network.unreachable == before.unreachable, pick
         assert board.session.world.network.down == before.down, pick
@@ -63,26 +63,26 @@ def test_everything_in_the_picture_offers_something_that_works(start: Session, l
     assert {Selection.parse(pick).kind for pick in found} == {"node", "resource", "host"}
     for pick in (*found, "link:node1|node2"):
         for key in keys(board, pick):
-            board.run_menu_item(pick, key)
-            assert board.outcome.error == "", (pick, key)
-            board.reset()
+            board.view.run_menu_item(pick, key)
+            assert board.controller.outcome.error == "", (pick, key)
+            board.controller.reset()
 
 
 def test_what_runs_nowhere_can_be_asked_about(board: Board) -> None:
-    board.run_menu_item("host:192.168.0.1", "host-down")
+    board.view.run_menu_item("host:192.168.0.1", "host-down")
     assert "resource:httpd" in get_selectable(board)
     assert keys(board, "resource:httpd")[0] == "why"
 
 
 def test_an_offer_that_is_gone_does_nothing(board: Board) -> None:
-    board.run_menu_item("node:node1", "power-on")
-    board.run_menu_item("resource:nothing@node1", "why")
+    board.view.run_menu_item("node:node1", "power-on")
+    board.view.run_menu_item("resource:nothing@node1", "why")
     assert board.session.history == ()
 
 
 def test_nonsense_from_the_page_is_shown_as_an_error(board: Board) -> None:
-    board._handle_input({"selection": "nonsense"})
-    assert "nonsense" in board.outcome.error
+    board.view._handle_input({"selection": "nonsense"})
+    assert "nonsense" in board.controller.outcome.error
 
 
 def test_a_pick_reads_as_it_is_written() -> None:

@@ -49,8 +49,8 @@ def test_a_fault_is_said_in_python_and_a_saved_file_not_at_all(start: Session) -
 
 
 def test_the_bar_follows_clicks_and_undo(board: Board) -> None:
-    board.advanced_controls.open()
-    bar = board.advanced_controls.equivalents.widget
+    board.controller.expanded = True
+    bar = board.view.advanced_controls.equivalents.widget
     assert bar.layout.display == "none"
     board.standby("node1")
     assert [each["text"] for each in bar.lines][:2] == ["crm node standby node1", "pcs node standby node1"]

@@ -30,42 +30,42 @@ def board(start: Session) -> Board:
 
 
 def test_each_next_shows_a_scene_and_back_takes_it_back(board: Board) -> None:
-    assert [len(scene.inputs) for scene in board.lecture.scenes] == [0, 2, 2]
-    board.lecture.next_scene()
-    assert "Here is a web server." in board._note.value
+    assert [len(scene.inputs) for scene in board.controller.lecture.scenes] == [0, 2, 2]
+    board.controller.lecture.next_scene()
+    assert "Here is a web server." in board.view._note.value
     assert board.session.history == ()
-    board.lecture.next_scene()
-    assert "It dies." in board._note.value
-    assert board.lecture.position == 2
-    board.lecture.next_scene()
+    board.controller.lecture.next_scene()
+    assert "It dies." in board.view._note.value
+    assert board.controller.lecture.position == 2
+    board.controller.lecture.next_scene()
     assert board.session.running()["httpd"] == ["node2"]
     after = board.session.world
-    board.lecture.next_scene()
-    assert board.outcome.lines == ["(the script is at its end)"]
+    board.controller.lecture.next_scene()
+    assert board.controller.outcome.lines == ["(the script is at its end)"]
     assert board.session.world is after
-    board.lecture.previous_scene()
+    board.controller.lecture.previous_scene()
     assert len(board.session.history) == 2
-    assert board.lecture.position == 2
-    board.lecture.next()
+    assert board.controller.lecture.position == 2
+    board.controller.lecture.next_scene()
     assert board.session.world == after
 
 
 def test_one_undo_takes_a_whole_scene_back_and_the_script_follows(board: Board) -> None:
     for _ in range(3):
-        board.lecture.next_scene()
+        board.controller.lecture.next_scene()
     board.undo()
-    assert board.lecture.position == 2
+    assert board.controller.lecture.position == 2
     assert len(board.session.history) == 2
-    board.reset()
-    assert board.lecture.position == 1
+    board.controller.reset()
+    assert board.controller.lecture.position == 1
 
 
 def test_one_key_goes_through_a_lecture_and_leads_back_to_it(board: Board) -> None:
     """A presenter's remote has little more than that key."""
 
     def press() -> tuple[int, bool, bool]:
-        board._handle_input({"key": "PageDown"})
-        return board.lecture.position, board.hidden, board.lecture.is_off_script
+        board.view._handle_input({"key": "PageDown"})
+        return board.controller.lecture.position, board.hidden, board.controller.lecture.is_off_script
 
     assert press() == (1, False, False)
     assert press() == (2, True, False)
@@ -73,87 +73,87 @@ def test_one_key_goes_through_a_lecture_and_leads_back_to_it(board: Board) -> No
     then = board.session.world
     board.standby("node1")
     board.kill("httpd", "node2")
-    assert board.lecture.is_off_script
-    assert translate("teach.astray", board.lang) in board._lecture_bar._position.value
+    assert board.controller.lecture.is_off_script
+    assert translate("teach.astray", board.lang) in board.view._lecture_bar._position.value
     assert press() == (2, False, False)
     assert board.session.world is then
     assert press() == (3, False, False)
 
 
 def test_back_takes_back_what_was_done_beside_the_script_first(board: Board) -> None:
-    board.lecture.next_scene()
-    board.lecture.next_scene()
+    board.controller.lecture.next_scene()
+    board.controller.lecture.next_scene()
     board.hidden = False
     then = board.session.world
     board.standby("node1")
-    board.lecture.previous_scene()
+    board.controller.lecture.previous_scene()
     assert board.session.world is then
-    board.lecture.previous_scene()
+    board.controller.lecture.previous_scene()
     assert board.session.history == ()
-    assert board.lecture.position == 1
+    assert board.controller.lecture.position == 1
 
 
 def test_what_is_done_again_is_a_scene_again(board: Board) -> None:
     for _ in range(3):
-        board.lecture.next_scene()
-    board.seek_by(-1)
-    assert (board.lecture.position, board.lecture.is_off_script) == (2, True)
-    board.seek_by(1)
-    assert (board.lecture.position, board.lecture.is_off_script) == (3, False)
+        board.controller.lecture.next_scene()
+    board.controller.seek_by(-1)
+    assert (board.controller.lecture.position, board.controller.lecture.is_off_script) == (2, True)
+    board.controller.seek_by(1)
+    assert (board.controller.lecture.position, board.controller.lecture.is_off_script) == (3, False)
 
 
 def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
-    board.lecture.next_scene()
-    board._handle_input({"key": "b"})
-    assert "Here is" in board._note.value
-    assert "これが" in board._note.value
-    board.lecture.advance()
-    board.lecture.advance()
-    assert "died" in board.cluster_widget.view_data["summary"]
-    assert "落ち" in board.cluster_widget.view_data["translation"]
+    board.controller.lecture.next_scene()
+    board.view._handle_input({"key": "b"})
+    assert "Here is" in board.view._note.value
+    assert "これが" in board.view._note.value
+    board.controller.lecture.advance()
+    board.controller.lecture.advance()
+    assert "died" in board.view.cluster_widget.view_data["summary"]
+    assert "落ち" in board.view.cluster_widget.view_data["translation"]
 
 
 def test_a_film_marks_what_runs_elsewhere_now(board: Board) -> None:
     board.move("web", "node2", force=True)
-    assert board.cluster_widget.view_data["moved"] == {"vip": "node1", "httpd": "node1"}
+    assert board.view.cluster_widget.view_data["moved"] == {"vip": "node1", "httpd": "node1"}
     board.hidden = True
-    assert board.cluster_widget.view_data["moved"] == {}
+    assert board.view.cluster_widget.view_data["moved"] == {}
 
 
 def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
     board.large = True
     assert DOCK.get_state()["large"]
-    board._handle_input({"key": "w"})
-    board._handle_input({"key": "Escape"})
-    assert (board.large, board.advanced_controls.opened) == (True, False)
-    board._handle_input({"key": "Escape"})
+    board.view._handle_input({"key": "w"})
+    board.view._handle_input({"key": "Escape"})
+    assert (board.large, board.controller.expanded) == (True, False)
+    board.view._handle_input({"key": "Escape"})
     assert not DOCK.get_state()["large"]
 
 
 def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) -> None:
     """The page is not told it in any widget: nobody finds it in an element or an attribute."""
-    board.advanced_controls.open()
-    board.lecture.next_scene()
+    board.controller.expanded = True
+    board.controller.lecture.next_scene()
     assert "httpd" in get_items(board)["node1"]
-    before, seen = get_widget_states(board), board.cluster_widget.view_data
-    board.lecture.next_scene()
+    before, seen = get_widget_states(board), board.view.cluster_widget.view_data
+    board.controller.lecture.next_scene()
     assert board.hidden
-    assert board.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
-    kept = board.cluster_widget.view_data
+    assert board.view.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
+    kept = board.view.cluster_widget.view_data
     assert (kept["frames"], kept["plot"]) == (seen["frames"][-1:], seen["plot"])
     assert (kept["summary"], kept["translation"], kept["moved"]) == ("", "", {})
-    board.drawer.open("events")
-    assert board.drawer._container.layout.display == "none"
+    board.view.drawer.open("events")
+    assert board.view.drawer._container.layout.display == "none"
     told_since = "\n".join(each for each in get_widget_states(board) - before if '"frames"' not in each)
     assert "It dies." in told_since
     for secret in ("httpd@", "fail", "monitor", "noticed", "isitors", "Full List of Resources"):
         assert secret not in told_since, secret
-    board.drawer.open("predict")
-    assert board.drawer._container.layout.display is None
-    board._lecture_bar._reveal.click()
+    board.view.drawer.open("predict")
+    assert board.view.drawer._container.layout.display is None
+    board.view._lecture_bar._reveal.click()
     assert not board.hidden
-    assert "fail-count=1" in board.rest.screen.value
-    shown = board.cluster_widget.view_data
+    assert "fail-count=1" in board.view.advanced_controls.crm_mon.value
+    shown = board.view.cluster_widget.view_data
     assert not shown["skip_animation"]
     assert "httpd on node1" in shown["frames"][0]["text"]
     assert len(shown["frames"]) > 2
@@ -161,34 +161,34 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
 
 def test_hidden_menus_and_other_words_tell_nothing(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     opened: list[str] = []
-    monkeypatch.setattr(board._listener, "menu", lambda pick, *_: opened.append(pick))
+    monkeypatch.setattr(board.view._listener, "show_menu", lambda pick, *_: opened.append(pick))
     board.hidden = True
-    board.open_menu("node:node1")
+    board.view.open_menu("node:node1")
     assert opened == ["node:node1"]  # nothing was done since it could be seen
     board.move("httpd", "node2")
-    board.open_menu("node:node1")
+    board.view.open_menu("node:node1")
     assert opened == ["node:node1"]
-    assert board.advanced_controls.equivalents.widget.lines == []
+    assert board.view.advanced_controls.equivalents.widget.lines == []
     board.hidden = False
-    board.advanced_controls.open()
-    board.open_menu("node:node2")
+    board.controller.expanded = True
+    board.view.open_menu("node:node2")
     assert opened == ["node:node1", "node:node2"]
-    assert board.advanced_controls.equivalents.widget.lines
+    assert board.view.advanced_controls.equivalents.widget.lines
 
 
 def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -> None:
     board.hidden = True
-    board.call_from_widget(board.kill, "httpd", "node2")
+    board.controller.call_from_widget(board.kill, "httpd", "node2")
     absent = translate("session.not_running_on", board.lang, resource="httpd", node="node2")
-    assert translate("board.kill.command", board.lang, resource="httpd") in board._log.value
+    assert translate("board.kill.command", board.lang, resource="httpd") in board.view._log.value
     assert absent not in "".join(get_widget_states(board))
     board.hidden = False
-    assert absent in board._log.value
+    assert absent in board.view._log.value
 
 
 def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
-    board.advanced_controls.open()
-    row = board.controls._rows["node2"]
+    board.controller.expanded = True
+    row = board.view.advanced_controls.controls._rows["node2"]
     assert row._kill_target.options == ("ping",)
     board.hidden = True
     board.standby("node1")
@@ -200,10 +200,10 @@ def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_notes_are_in_the_learners_language_where_there_are_two(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
-    board.lecture.next_scene()
-    assert {"en": "Here is", "ja": "これが"}[lang] in board._note.value
-    board.drawer.open("teach")
-    assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.drawer.panel("teach")._list.value
+    board.controller.lecture.next_scene()
+    assert {"en": "Here is", "ja": "これが"}[lang] in board.view._note.value
+    board.view.drawer.open("teach")
+    assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.view.drawer.panel("teach")._list.value
 
 
 def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: Path) -> None:
@@ -215,18 +215,18 @@ def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: 
     path = tmp_path / "session.jsonl"
     session.save(str(path))
     board = Board(start.fork(""), script=str(path))
-    assert [len(scene.inputs) for scene in board.lecture.scenes] == [3, 1]
+    assert [len(scene.inputs) for scene in board.controller.lecture.scenes] == [3, 1]
 
 
 def test_a_file_can_be_loaded_on_the_board(start: Session) -> None:
     board = Board(start.fork(""))
-    assert board._lecture_bar.widget.layout.display == "none"
-    board.drawer.open("teach")
-    panel = board.drawer.panel("teach")
+    assert board.view._lecture_bar.widget.layout.display == "none"
+    board.view.drawer.open("teach")
+    panel = board.view.drawer.panel("teach")
     head = '{"hasim": 1, "scenario": "tutorial"}\n'
     load(panel, head + '{"note": "hello", "settle": true}\n')
-    assert len(board.lecture.scenes) == 1
-    assert board._lecture_bar.widget.layout.display is None
+    assert len(board.controller.lecture.scenes) == 1
+    assert board.view._lecture_bar.widget.layout.display is None
     for text, why in (
         ("nonsense", "not JSON"),
         ('{"hasim": 1, "scenario": "bare"}\n', "scenario"),
@@ -235,7 +235,7 @@ def test_a_file_can_be_loaded_on_the_board(start: Session) -> None:
     ):
         load(panel, text)
         assert why in panel._error.value
-        assert len(board.lecture.scenes) == 1
+        assert len(board.controller.lecture.scenes) == 1
     load(panel, head)
     assert panel._error.value == ""
 
@@ -248,10 +248,10 @@ def test_a_scene_that_fails_is_shown_as_an_error(board: Board, monkeypatch: pyte
     def broken(data: object) -> None:
         raise RuntimeError("the model stumbled")
 
-    board.lecture.next_scene()
-    monkeypatch.setattr(board.session, "input", broken)
-    board.lecture.next_scene()
-    assert "the model stumbled" in board._log.value
+    board.controller.lecture.next_scene()
+    monkeypatch.setattr(board.session, "apply", broken)
+    board.controller.lecture.next_scene()
+    assert "the model stumbled" in board.view._log.value
 
 
 def test_nonsense_in_a_script_is_named_with_its_line() -> None:
@@ -261,40 +261,40 @@ def test_nonsense_in_a_script_is_named_with_its_line() -> None:
 
 def test_large_type_is_on_the_page_and_on_the_buttons(board: Board) -> None:
     board.large = True
-    assert "hasim-large" in board.widget._dom_classes
+    assert "hasim-large" in board.view.widget._dom_classes
     board.large = False
-    assert "hasim-large" not in board.widget._dom_classes
+    assert "hasim-large" not in board.view.widget._dom_classes
 
 
 def test_every_key_means_one_thing(board: Board) -> None:
     assert len(HANDLED_KEYS) == len(set(HANDLED_KEYS))
-    assert set(PANEL_KEYS.values()) <= set(board.drawer.keys)
+    assert set(PANEL_KEYS.values()) <= set(board.view.drawer.keys)
     assert all(len(each.keys) for each in SHORTCUTS)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_key_works_and_is_listed(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
-    board.drawer.open("keys")
-    listed = board.drawer.panel("keys").widget.value
+    board.view.drawer.open("keys")
+    listed = board.view.drawer.panel("keys").widget.value
     for key in HANDLED_KEYS:
         if key in ("p", "l", "x"):
             continue  # they need an event loop
         assert key in DIGITS or f">{key}<" in listed or f"{key} " in listed or f" {key}" in listed
-        board._handle_input({"key": key})
-        assert board.outcome.error == "", key
+        board.view._handle_input({"key": key})
+        assert board.controller.outcome.error == "", key
 
 
 def test_keys_do_what_the_buttons_do(board: Board) -> None:
     board.standby("node1")
     for key, done in (("u", 0), ("r", 2), ("ArrowLeft", 1), ("ArrowRight", 2)):
-        board._handle_input({"key": key})
+        board.view._handle_input({"key": key})
         assert len(board.session.history) == done
-    board._handle_input({"key": "t"})
-    assert board.drawer.opened == "travel"
-    board._handle_input({"key": "t"})
-    assert board.drawer.opened == ""
-    board._handle_input({"key": "+"})
+    board.view._handle_input({"key": "t"})
+    assert board.view.drawer.opened == "travel"
+    board.view._handle_input({"key": "t"})
+    assert board.view.drawer.opened == ""
+    board.view._handle_input({"key": "+"})
     assert board.large
-    board._handle_input({"key": "h"})
+    board.view._handle_input({"key": "h"})
     assert board.hidden

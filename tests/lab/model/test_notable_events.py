@@ -19,13 +19,13 @@ def board(start: Session) -> Board:
 def jumps(board: Board, forth: bool, kind: str = "") -> list[int]:
     found = []
     while (moment := NotableEventIndex("en").find_nearest(board.session, forth, kind)) is not None:
-        board.seek(moment)
+        board.controller.seek(moment)
         found.append(moment)
     return found
 
 
 def test_jumps_stop_where_something_happened_and_nowhere_else(board: Board) -> None:
-    board.seek(0)
+    board.controller.seek(0)
     forth = jumps(board, forth=True)
     for moment, step in enumerate(board.session.history, 1):
         before = board.session.history[moment - 2].world if moment > 1 else board.session.initial_world
@@ -33,34 +33,34 @@ def test_jumps_stop_where_something_happened_and_nowhere_else(board: Board) -> N
             record.kind in kinds for record in step.records for kinds in NOTABLE_KINDS.values()
         )
         assert quiet == (moment not in forth), moment
-    board.seek(len(board.session.history))
+    board.controller.seek(len(board.session.history))
     assert [*jumps(board, forth=False)][::-1] == [each for each in forth if each < 9]
 
 
 def test_a_jump_may_ask_for_one_kind(board: Board) -> None:
-    board.seek(0)
+    board.controller.seek(0)
     counts = jumps(board, forth=True, kind="fail-count")
     worlds = [step.world for step in board.session.history]
     assert len(counts) == 3
     for moment in counts:
         assert any(record.kind == "fail-count" for record in worlds[moment - 1].records)
-    board.seek(0)
+    board.controller.seek(0)
     assert jumps(board, forth=True, kind="fencing") == []
 
 
 def test_the_log_says_what_a_jump_found(board: Board) -> None:
-    board.seek_notable(False, "fail-count")
-    board.seek_notable(True, "fail-count")
-    assert "(to moment 9 of 9)" in board.outcome.lines or board.outcome.lines == [
+    board.controller.seek_notable(False, "fail-count")
+    board.controller.seek_notable(True, "fail-count")
+    assert "(to moment 9 of 9)" in board.controller.outcome.lines or board.controller.outcome.lines == [
         "There is nothing of interest in that direction."
     ]
-    board.seek(0)
-    board.seek_notable(True, "move")
-    assert "a resource moves: httpd: node1 → nowhere" in board.outcome.printed
-    board.seek_notable(True, "quorum")
-    assert board.outcome.lines == ["There is nothing of interest in that direction."]
+    board.controller.seek(0)
+    board.controller.seek_notable(True, "move")
+    assert "a resource moves: httpd: node1 → nowhere" in board.controller.outcome.printed
+    board.controller.seek_notable(True, "quorum")
+    assert board.controller.outcome.lines == ["There is nothing of interest in that direction."]
 
 
 def test_the_list_names_what_is_of_interest(board: Board) -> None:
-    board.drawer.open("travel")
-    assert "● fail count changes" in board.drawer.panel("travel")._list.value
+    board.view.drawer.open("travel")
+    assert "● fail count changes" in board.view.drawer.panel("travel")._list.value

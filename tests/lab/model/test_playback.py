@@ -31,9 +31,9 @@ async def ended(player: PlaybackLoop, most: int = 2000) -> None:
 def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Board) -> None:
     async def watch() -> list[int]:
         seen = []
-        board.toggle_replay()
-        assert board.player.playing == "play"
-        while board.player.playing:
+        board.controller.toggle_replay()
+        assert board.controller.player.playing == "play"
+        while board.controller.player.playing:
             await asyncio.sleep(0)
             seen.append(len(board.session.history))
         return seen
@@ -46,32 +46,32 @@ def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Bo
 
 
 def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board) -> None:
-    board.controls._auto.value = False
+    board.view.advanced_controls.controls._auto.value = False
     board.redo()
     board.session.apply({"fault": "power-off", "node": "node1"})
 
     async def watch() -> None:
-        board.toggle_live()
-        await ended(board.player)
+        board.controller.toggle_live()
+        await ended(board.controller.player)
 
     before = len(board.session.history)
     asyncio.run(watch())
     assert len(board.session.history) > before + 1
     assert board.session.view().nodes["node1"] == "offline"  # type: ignore[union-attr]
-    assert "Nothing will happen" in board.outcome.printed
+    assert "Nothing will happen" in board.controller.outcome.printed
 
 
 def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> None:
     async def twice() -> None:
-        board.player.interval = 60
-        board.toggle_replay()
+        board.controller.player.interval = 60
+        board.controller.toggle_replay()
         await asyncio.sleep(0)
-        board.toggle_replay()
-        assert board.player.playing == ""
-        board.toggle_replay()
+        board.controller.toggle_replay()
+        assert board.controller.player.playing == ""
+        board.controller.toggle_replay()
         await asyncio.sleep(0)
         board.undo()
-        assert board.player.playing == ""
+        assert board.controller.player.playing == ""
         assert len(asyncio.all_tasks()) <= 3
         await asyncio.sleep(0)
         assert len(asyncio.all_tasks()) == 1
@@ -84,31 +84,31 @@ def test_an_error_ends_it(board: Board, monkeypatch: pytest.MonkeyPatch) -> None
         raise RuntimeError("the model stumbled")
 
     monkeypatch.setattr(board.session, "step", broken)
-    board.seek(4)
+    board.controller.seek(4)
 
     async def watch() -> None:
-        board.toggle_live()
-        await ended(board.player)
+        board.controller.toggle_live()
+        await ended(board.controller.player)
 
     asyncio.run(watch())
-    assert "the model stumbled" in board.outcome.error
+    assert "the model stumbled" in board.controller.outcome.error
 
 
 def test_the_buttons_stop_what_they_began(board: Board) -> None:
-    board.drawer.open("travel")
-    panel = board.drawer.panel("travel")
+    board.view.drawer.open("travel")
+    panel = board.view.drawer.panel("travel")
 
     async def watch() -> None:
-        board.player.interval = 60
+        board.controller.player.interval = 60
         panel._play.click()
         assert panel._play.description == "Stop"
         panel._play.click()
         assert panel._play.description == "Play"
         panel._pace.value = 0.2
-        assert board.player.interval == 0.2
+        assert board.controller.player.interval == 0.2
 
     asyncio.run(watch())
     assert panel._live.disabled
-    board.seek(4)
+    board.controller.seek(4)
     assert panel._play.disabled
     assert not panel._live.disabled

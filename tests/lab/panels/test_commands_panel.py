@@ -5,8 +5,8 @@ from hasim.lab.panels.commands import CommandsPanel
 
 
 def opened(board: Board) -> CommandsPanel:
-    board.drawer.open("operate")
-    panel: CommandsPanel = board.drawer.panel("operate")
+    board.view.drawer.open("operate")
+    panel: CommandsPanel = board.view.drawer.panel("operate")
     return panel
 
 
@@ -38,7 +38,7 @@ def test_a_move_shows_its_commands_and_is_done_by_the_chosen_tool(board: Board) 
     ]
     panel._tool.value = "low"
     panel._do.click()
-    assert board.outcome.lines == ["[root@node1 ~]# " + lines[1]]
+    assert board.controller.outcome.lines == ["[root@node1 ~]# " + lines[1]]
     assert board.session.running()["httpd"] == ["node2"]
 
 
@@ -61,7 +61,7 @@ def test_a_daemon_is_killed_where_it_runs(board: Board) -> None:
     daemon = next(value for text, value in panel._words["process"].options if text.startswith("pacemaker-attrd"))
     assert choose(panel, "node", "node2", "signal", process=daemon) == ["kill -9 $(pidof pacemaker-attrd)"]
     panel._do.click()
-    assert board.outcome.lines == ["[root@node2 ~]# kill -9 $(pidof pacemaker-attrd)"]
+    assert board.controller.outcome.lines == ["[root@node2 ~]# kill -9 $(pidof pacemaker-attrd)"]
     assert any("pacemaker-attrd on node2 was killed" in each.text for each in board.session.records())
 
 
@@ -82,4 +82,4 @@ def test_without_a_cluster_the_nodes_can_still_be_operated(board: Board) -> None
     panel = opened(board)
     assert choose(panel, "node", "node1", "standby") != []
     panel._do.click()
-    assert "not running on any node" in board.outcome.error
+    assert "not running on any node" in board.controller.outcome.error

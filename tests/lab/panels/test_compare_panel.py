@@ -54,48 +54,48 @@ def test_a_changed_statement_is_shown_as_crm_shows_it(start: Session) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    board.fork_branch("what if")
+    board.controller.fork_branch("what if")
     board.standby("node1")
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
-        board.drawer.open("compare")
-    panel = board.drawer.panel("compare")
-    first = board.branches.names[0]
+        board.view.drawer.open("compare")
+    panel = board.view.drawer.panel("compare")
+    first = board.controller.branches.names[0]
     assert (panel._left.value, panel._right.value) == (first, "what if")
     html = panel._shown.value
     assert html.count("<img alt=") == 2
     assert {"node:node1", "resource:httpd@node1", "resource:httpd@node2"} <= plot.call_args.kwargs["highlight"]
-    assert html.count("<tr>") == 1 + len(diff_sessions(board.branches.sessions[first], board.session, lang))
+    assert html.count("<tr>") == 1 + len(diff_sessions(board.controller.branches.sessions[first], board.session, lang))
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
         board.undo()
     assert not plot.call_args.kwargs["highlight"]
 
 
 def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
-    board.fork_branch("other")
+    board.controller.fork_branch("other")
     monkeypatch.setitem(sys.modules, "matplotlib", None)
-    board.drawer.open("compare")
-    html = board.drawer.panel("compare")._shown.value
+    board.view.drawer.open("compare")
+    html = board.view.drawer.panel("compare")._shown.value
     assert html.count(get_plot_status("en")) == 1
     assert "httpd runs on node1" in html
 
 
 def test_one_branch_alone_is_not_compared(board: Board) -> None:
-    board.drawer.open("compare")
-    assert "only one branch" in board.drawer.panel("compare")._shown.value
+    board.view.drawer.open("compare")
+    assert "only one branch" in board.view.drawer.panel("compare")._shown.value
 
 
 def test_branches_are_renamed_and_deleted(board: Board) -> None:
     first = board.session
-    board.fork_branch("one")
-    board.rename_branch("two")
-    assert board.branches.names == ("main", "two")
+    board.controller.fork_branch("one")
+    board.controller.rename_branch("two")
+    assert board.controller.branches.names == ("main", "two")
     assert board.session.name == "two"
     for name, why in (("main", "already"), (" ", "Give the branch a name")):
-        board.rename_branch(name)
-        assert why in board.outcome.error
+        board.controller.rename_branch(name)
+        assert why in board.controller.outcome.error
     board.standby("node1")
-    board.delete_branch()
-    assert board.branches.names == ("main",)
+    board.controller.delete_branch()
+    assert board.controller.branches.names == ("main",)
     assert board.session is first
-    board.delete_branch()
-    assert "only branch" in board.outcome.error
+    board.controller.delete_branch()
+    assert "only branch" in board.controller.outcome.error

@@ -9,8 +9,8 @@ from hasim.session import Session
 
 
 def opened(board: Board) -> ConfigurationPanel:
-    board.drawer.open("configure")
-    panel: ConfigurationPanel = board.drawer.panel("configure")
+    board.view.drawer.open("configure")
+    panel: ConfigurationPanel = board.view.drawer.panel("configure")
     return panel
 
 
@@ -40,7 +40,7 @@ def test_applying_is_one_undo_and_inputs_of_the_session(board: Board) -> None:
     panel._preview.click()
     panel._apply.click()
     assert board.session.running()["httpd"] == []
-    assert board.outcome.lines == [
+    assert board.controller.outcome.lines == [
         "(/root/cluster.crm is saved on node1)",
         "[root@node1 ~]# crm configure load update /root/cluster.crm",
     ]

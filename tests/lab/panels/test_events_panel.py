@@ -19,8 +19,8 @@ def start() -> Session:
 
 @pytest.fixture
 def panel(board: Board) -> EventsPanel:
-    board.drawer.open("events")
-    found: EventsPanel = board.drawer.panel("events")
+    board.view.drawer.open("events")
+    found: EventsPanel = board.view.drawer.panel("events")
     return found
 
 
@@ -72,5 +72,7 @@ def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: E
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_events_are_told_in_the_learners_language(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    board.drawer.open("events")
-    assert {"en": "fail count of httpd", "ja": "フェイルカウント"}[lang] in board.drawer.panel("events")._table.html
+    board.view.drawer.open("events")
+    assert {"en": "fail count of httpd", "ja": "フェイルカウント"}[lang] in board.view.drawer.panel(
+        "events"
+    )._table.html

@@ -49,34 +49,34 @@ def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) ->
     board = Board(start.fork("test"))
     asked: list[str] = []
     board.why("httpd")
-    board.explanation_card.more()
-    panel = board.drawer.panel("why")
+    board.view.explanation_card._scores.click()
+    panel = board.view.drawer.panel("why")
     assert "httpd runs on node1" in panel._answer.value
     board.standby("node1")
     assert "httpd runs on node2" in panel._answer.value
     assert "node1 is in standby" in panel._answer.value
-    board.drawer.open("")
+    board.view.drawer.open("")
     panel.refresh = lambda: asked.append("refresh")
     board.undo()
     assert asked == []
-    board.drawer.open("why")
+    board.view.drawer.open("why")
     assert asked == ["refresh"]
 
 
 def test_a_panel_that_fails_says_so(start: Session) -> None:
     board = Board(start.fork("test"))
     board.why("httpd")
-    board.explanation_card.more()
+    board.view.explanation_card._scores.click()
 
     def broken() -> None:
         raise RuntimeError("the bill is torn")
 
-    board.drawer.panel("why").refresh = broken
-    board.refresh()
-    assert "RuntimeError: the bill is torn" in board.drawer._error.value
-    del board.drawer.panel("why").refresh
-    board.refresh()
-    assert board.drawer._error.value == ""
+    board.view.drawer.panel("why").refresh = broken
+    board.controller.refresh()
+    assert "RuntimeError: the bill is torn" in board.view.drawer._error.value
+    del board.view.drawer.panel("why").refresh
+    board.controller.refresh()
+    assert board.view.drawer._error.value == ""
 
 
 @pytest.mark.parametrize(
@@ -116,8 +116,8 @@ def test_without_a_cluster_there_is_nothing_to_ask(lang: str) -> None:
     session = Session("bare", dialect="1.1")
     assert render_answer(session, None, lang)
     board = Board(session, lang=lang)
-    board.drawer.open("why")
-    assert board.drawer._error.value == ""
+    board.view.drawer.open("why")
+    assert board.view.drawer._error.value == ""
 
 
 def test_options_are_found_where_they_are_set(start: Session) -> None:
@@ -145,17 +145,17 @@ def test_the_chosen_node_comes_first(failed_over: Session) -> None:
 def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Session, lang: str) -> None:
     board = Board(failed_over.fork("test"), lang=lang, autosave=False)
     board.why("httpd")
-    board.explanation_card.more()
-    view = board.drawer.panel("why")._ways
+    board.view.explanation_card._scores.click()
+    view = board.view.drawer.panel("why")._ways
     assert view._page.value == ""
     view._node.value = "node1"
     assert "crm resource cleanup httpd node1" in unescape(view._page.value)
     assert "crm_resource --cleanup --resource httpd --node node1" in unescape(view._page.value)
-    first = board.branches.name
+    first = board.controller.branches.name
     view.apply_on_branch()
     assert board.session.running()["httpd"] == ["node1"]
-    assert board.branches.name != first
-    board.switch_branch(first)
+    assert board.controller.branches.name != first
+    board.controller.switch_branch(first)
     assert board.session.running()["httpd"] == ["node2"]
     before = len(board.session.history)
     view.apply()
@@ -163,15 +163,15 @@ def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Sess
     assert len(board.session.history) > before + 2
     board.undo()
     assert len(board.session.history) == before
-    assert board.outcome.error == ""
+    assert board.controller.outcome.error == ""
 
 
 def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
     board = Board(start.fork("test"), autosave=False)
     board.power("node2", on=False)
     board.why("httpd")
-    board.explanation_card.more()
-    view = board.drawer.panel("why")._ways
+    board.view.explanation_card._scores.click()
+    view = board.view.drawer.panel("why")._ways
     view._node.value = "node2"
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
@@ -209,21 +209,21 @@ def test_the_answer_speaks_the_tools_of_the_class(
         for _ in range(3):
             board.kill("httpd", node)
     board.why("httpd")
-    typed = [each for each in plain(board.explanation_card.text).splitlines() if each.startswith(("crm ", "pcs "))]
+    typed = [each for each in plain(board.view.explanation_card.text).splitlines() if each.startswith(("crm ", "pcs "))]
     assert typed
     assert all(each.startswith(line) for each in typed)
 
 
 def test_the_answer_stands_at_the_picture_until_the_cluster_has_changed(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
-    shown = board.explanation_card.widget.layout
+    shown = board.view.explanation_card.widget.layout
     assert shown.display == "none"
     board.why("httpd")
     assert shown.display is None
-    assert "httpd failed too often on node1" in plain(board.explanation_card.text)
-    board.refresh()
+    assert "httpd failed too often on node1" in plain(board.view.explanation_card.text)
+    board.controller.refresh()
     assert shown.display is None
     board.standby("node1")
     assert shown.display == "none"
     board.why("node1")
-    assert "standby" in plain(board.explanation_card.text)
+    assert "standby" in plain(board.view.explanation_card.text)

@@ -10,8 +10,8 @@ CONF = "/etc/httpd/conf/httpd.conf"
 
 @pytest.fixture
 def panel(board: Board) -> FilesPanel:
-    board.drawer.open("files")
-    found: FilesPanel = board.drawer.panel("files")
+    board.view.drawer.open("files")
+    found: FilesPanel = board.view.drawer.panel("files")
     return found
 
 
@@ -21,7 +21,7 @@ def test_a_broken_configuration_file_keeps_the_server_from_starting(board: Board
     panel._text.value += "NoSuchDirective\n"
     assert "+ NoSuchDirective" in panel._note.value
     panel._save.click()
-    assert board.outcome.lines == [f"({CONF} is saved on node1)"]
+    assert board.controller.outcome.lines == [f"({CONF} is saved on node1)"]
     assert panel._save.disabled
     board.kill("httpd", "node1")
     assert board.session.running()["httpd"] == ["node2"]
@@ -45,7 +45,7 @@ def test_a_file_is_made_and_deleted(board: Board, panel: FilesPanel) -> None:
     panel._save.click()
     assert board.session.run("node1", "cat '/root/new file'").stdout == "text\n"
     panel._delete.click()
-    assert board.outcome.lines[-1].endswith("# rm -f '/root/new file'")
+    assert board.controller.outcome.lines[-1].endswith("# rm -f '/root/new file'")
     assert board.session.run("node1", "cat '/root/new file'").exit == 1
     assert panel._text.value == ""
 

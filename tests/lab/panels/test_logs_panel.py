@@ -14,8 +14,8 @@ def start(request: pytest.FixtureRequest) -> Session:
 
 @pytest.fixture
 def panel(board: Board) -> LogsPanel:
-    board.drawer.open("logs")
-    found: LogsPanel = board.drawer.panel("logs")
+    board.view.drawer.open("logs")
+    found: LogsPanel = board.view.drawer.panel("logs")
     return found
 
 

@@ -20,12 +20,12 @@ from hasim.session import Session
 @pytest.fixture(params=LANGUAGES)
 def board(start: Session, request: pytest.FixtureRequest) -> Board:
     made = Board(start.fork(""), lang=request.param)
-    made.drawer.open("pictures")
+    made.view.drawer.open("pictures")
     return made
 
 
 def panel(board: Board) -> PlotsPanel:
-    found: PlotsPanel = board.drawer.panel("pictures")
+    found: PlotsPanel = board.view.drawer.panel("pictures")
     return found
 
 
@@ -57,7 +57,7 @@ def test_the_picture_follows_each_step_and_each_step_back(board: Board) -> None:
 
 
 def test_nothing_is_drawn_while_another_panel_is_open(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
-    board.drawer.open("events")
+    board.view.drawer.open("events")
     monkeypatch.setattr(PlotsPanel, "_render", lambda self: pytest.fail("drawn"))
     board.standby("node1")
 
@@ -105,7 +105,7 @@ def test_a_large_picture_is_the_same_picture_larger(board: Board) -> None:
 def test_only_the_last_pictures_are_kept(board: Board) -> None:
     for _ in range(CACHE_SIZE + 5):
         board.session.wait(1)
-        board.refresh()
+        board.controller.refresh()
     assert len(panel(board)._drawn) == CACHE_SIZE
 
 

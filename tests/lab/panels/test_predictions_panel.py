@@ -15,8 +15,8 @@ from hasim.session import Session
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_hits_and_misses_with_the_receipt_of_the_miss(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    board.drawer.open("predict")
-    panel = board.drawer.panel("predict")
+    board.view.drawer.open("predict")
+    panel = board.view.drawer.panel("predict")
     panel._resource.value = "httpd"
     panel._where.value = "node1"
     panel._count.value = "3"
@@ -45,8 +45,8 @@ def test_hits_and_misses_with_the_receipt_of_the_miss(start: Session, lang: str)
 
 def test_a_wrong_count_is_answered_with_its_changes(start: Session) -> None:
     board = Board(start.fork(""))
-    board.drawer.open("predict")
-    panel = board.drawer.panel("predict")
+    board.view.drawer.open("predict")
+    panel = board.view.drawer.panel("predict")
     panel._resource.value = "httpd"
     panel._count.value = "5"
     board.kill("httpd", "node1")
@@ -62,34 +62,34 @@ def test_a_node_that_was_as_good_is_no_miss(lang: str) -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     session.settle()
     board = Board(session, lang=lang)
-    board.drawer.open("predict")
-    panel = board.drawer.panel("predict")
+    board.view.drawer.open("predict")
+    panel = board.view.drawer.panel("predict")
     panel._where.value = "node2"
     prompt = predict.PredictionPrompt(ClusterQuestion("where", "db"), "")
     board.fault("unplug", node="node3")
     panel._reveal.click()
     assert ("✔" in panel._page.value, "✘" in panel._page.value) == (True, False)
-    result = replace(board.prediction_log.graded[0], truth="node1")
+    result = replace(board.controller.prediction_log.graded[0], truth="node1")
     assert "✔" in prompt._render_verdict(result)
     assert "✘" in prompt._render_verdict(replace(result, prediction=replace(result.prediction, answer="node3")))
 
 
 def test_a_prediction_can_be_taken_back(start: Session) -> None:
     board = Board(start.fork(""))
-    board.drawer.open("predict")
-    panel = board.drawer.panel("predict")
+    board.view.drawer.open("predict")
+    panel = board.view.drawer.panel("predict")
     panel._where.value = "nowhere"
     panel._where.value = ""
-    assert board.prediction_log.pending == ()
+    assert board.controller.prediction_log.pending == ()
     panel._where.value = "nowhere"
     panel._clear.click()
-    assert (board.prediction_log.pending, panel._where.value, len(board.predictions())) == ((), "", 0)
+    assert (board.controller.prediction_log.pending, panel._where.value, len(board.predictions())) == ((), "", 0)
 
 
 def test_what_nobody_can_tell_is_no_hit(start: Session) -> None:
     board = Board(start.fork(""))
-    board.drawer.open("predict")
-    panel = board.drawer.panel("predict")
+    board.view.drawer.open("predict")
+    panel = board.view.drawer.panel("predict")
     panel._resource.value = "httpd"
     panel._count.value = "0"
     board.power("node1", on=False)

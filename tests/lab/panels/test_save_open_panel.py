@@ -32,8 +32,8 @@ def content(html: str) -> tuple[str, str]:
 
 
 def opened(board: Board, key: str) -> Any:
-    board.drawer.open(key)
-    return board.drawer.panel(key)
+    board.view.drawer.open(key)
+    return board.view.drawer.panel(key)
 
 
 def test_the_session_can_be_downloaded_as_it_is_now(board: Board) -> None:
@@ -60,7 +60,7 @@ def test_a_link_leads_another_board_to_the_same_place(board: Board) -> None:
 def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
     for number in range(30):
         board.session.write("node1", "/root/x", str([hash((number, each)) for each in range(60)]))
-    board.refresh()
+    board.controller.refresh()
     panel = opened(board, "keep")
     panel._make_link()
     assert "8000" in panel._hint.value
@@ -68,9 +68,9 @@ def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
 
 
 def test_a_report_has_the_predictions(board: Board) -> None:
-    board.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
+    board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
-    board.prediction_log.reveal(board.session)
+    board.controller.prediction_log.reveal(board.session)
     panel = opened(board, "keep")
     panel._make_report()
     name, page = content(panel._report.value)
@@ -86,7 +86,7 @@ def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
     panel._uploaded({"new": ({"content": memoryview(session.dumps().encode())},)})
     assert board.session.nodes == ("x", "y", "z")
     board.power("y", True)
-    assert board.outcome.error == ""
+    assert board.controller.outcome.error == ""
     assert board.session.world.machines["y"].power == "on"
 
 
@@ -120,7 +120,7 @@ def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> Non
     panel.box._text.value = OWN
     panel.box._on_paste()
     assert board.session.nodes == ("alpha", "beta")
-    told = board.drawer.panel("own").box._told.value  # of the new drawer
+    told = board.view.drawer.panel("own").box._told.value  # of the new drawer
     assert "ocf:heartbeat:SAPInstance" in told
     (node,) = board.session.running()["sap"]
     board.power(node, False)
@@ -134,7 +134,7 @@ def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> Non
 def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: Board) -> None:
     session = board.session
     panel = opened(board, "own")
-    panel.box.take(STATIC)
+    panel.box.load(STATIC)
     assert board.session is session
     assert panel.box._ask.layout.display is None
     assert panel.box._node.value == "alpha"
@@ -164,7 +164,7 @@ def test_bring_makes_a_board_below_the_box(tmp_path: Path) -> None:
         made = import_cluster(source, lang="ja")
         assert made.board is not None
         assert made.board.session.nodes == ("alpha", "beta")
-        assert made.widget.children == (made.box.widget, made.board.widget)
+        assert made.widget.children == (made.box.widget, made.board.view.widget)
         assert list(get_items(made.board)) == ["alpha", "beta"]
     made.box.load(cib("", ["one"]))
     assert made.board is not None

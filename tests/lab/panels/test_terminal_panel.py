@@ -16,8 +16,8 @@ from hasim.lab.panels.terminal import (
 
 @pytest.fixture
 def panel(board: Board) -> TerminalPanel:
-    board.drawer.open("terminal")
-    found: TerminalPanel = board.drawer.panel("terminal")
+    board.view.drawer.open("terminal")
+    found: TerminalPanel = board.view.drawer.panel("terminal")
     return found
 
 
@@ -37,7 +37,7 @@ def test_each_node_has_its_screen_its_prompt_and_its_history(board: Board, panel
 
 def test_pasted_lines_run_one_after_the_other_and_are_one_undo(board: Board, panel: TerminalPanel) -> None:
     panel.terminal.hear({"run": "cd /tmp\nfalse\ncat <<EOF\na\nEOF\npwd\n"})
-    lines = [step.input.action.line for step in board.session.history if hasattr(step.input.action, "run")]
+    lines = [step.input.action.line for step in board.session.history if hasattr(step.input.action, "line")]
     assert lines == ["cd /tmp", "false", "cat <<EOF\na\nEOF", "pwd"]
     assert panel.terminal.screen.endswith("[root@node1 tmp]# pwd\n/tmp")
     board.undo()
@@ -60,7 +60,7 @@ def test_a_cleared_screen_begins_anew_and_the_session_keeps_all(board: Board, pa
     panel.terminal.hear({"clear": True})
     assert panel.terminal.screen == ""
     assert panel.terminal.history == ["hostname"]
-    board.reset()
+    board.controller.reset()
     panel.terminal.hear({"run": "pwd"})
     assert panel.terminal.screen == "[root@node1 ~]# pwd\n/root"
 

@@ -17,29 +17,29 @@ from tests.support import ROOT
 
 
 def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
-    assert board.cluster_widget.view_data["skip_animation"]
+    assert board.view.cluster_widget.view_data["skip_animation"]
     board.kill("httpd", "node1")
-    shown = board.cluster_widget.view_data
+    shown = board.view.cluster_widget.view_data
     assert not shown["skip_animation"]
     assert not shown["incomplete"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
     assert "on node1 died" in shown["summary"]
-    assert board.cluster_widget.timeline == board.session.timeline()
+    assert board.view.cluster_widget.timeline == board.session.timeline()
     board.undo()
-    assert board.cluster_widget.view_data["skip_animation"]
-    assert len(board.cluster_widget.view_data["frames"]) == 1
+    assert board.view.cluster_widget.view_data["skip_animation"]
+    assert len(board.view.cluster_widget.view_data["frames"]) == 1
     board.redo()
-    assert board.cluster_widget.view_data["frames"] == shown["frames"]
+    assert board.view.cluster_widget.view_data["frames"] == shown["frames"]
 
 
 def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) -> None:
     seen: list[tuple[int, bool, str]] = []
 
     def follow(event: dict[str, object]) -> None:
-        shown = board.cluster_widget.view_data
+        shown = board.view.cluster_widget.view_data
         seen.append((shown["number"], shown["incomplete"], shown["frames"][0]["text"]))
 
-    board.cluster_widget.observe(follow, "view_data")
+    board.view.cluster_widget.observe(follow, "view_data")
     board.kill("httpd", "node1")
     (number, begun, text), (again, more, same) = seen
     assert (begun, more) == (True, False)
@@ -58,7 +58,7 @@ def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
     with monkeypatch.context() as torn:
         torn.setattr(cluster_view, "build_animation", broken)
         board.standby("node1")
-        assert "the film is torn" in board.cluster_widget.view_data["placeholder"]
+        assert "the film is torn" in board.view.cluster_widget.view_data["placeholder"]
         assert board.session.running()["httpd"] == ["node2"]
     board.undo()
     assert "httpd" in get_items(board)["node1"]
@@ -69,17 +69,20 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     start: Session, lang: str
 ) -> None:
     board = Board(start.fork(""), lang=lang)
-    assert board.cluster_widget.view_data["labels"]["hint"] == translate("live.hint", lang)
+    assert board.view.cluster_widget.view_data["labels"]["hint"] == translate("live.hint", lang)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    said = describe_outage(board.cluster_widget.animation.frames[-1].view, lang)
-    board.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
-    shown = board.cluster_widget.view_data
+    said = describe_outage(board.view.cluster_widget.animation.frames[-1].view, lang)
+    board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+    shown = board.view.cluster_widget.view_data
     assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", said)
     board.cleanup("httpd")
     board.undo()
-    assert (board.cluster_widget.view_data["summary"], board.cluster_widget.view_data["labels"]["hint"]) == ("", said)
+    assert (board.view.cluster_widget.view_data["summary"], board.view.cluster_widget.view_data["labels"]["hint"]) == (
+        "",
+        said,
+    )
 
 
 def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
@@ -113,9 +116,9 @@ with capture_output() as captured:
 assert "died" in output.data["text/html"] and status in output.data["text/html"]
 assert request_plot(board)["status"] == status
 for name in PANELS:
-    board.drawer.open(name)
-    board.drawer.panel(name).refresh()
-assert status in board.drawer.panel("pictures")._picture.value
+    board.view.drawer.open(name)
+    board.view.drawer.panel(name).refresh()
+assert status in board.view.drawer.panel("pictures")._picture.value
 assert "httpd on node1: 0" in render_report(board.session)
 """
 

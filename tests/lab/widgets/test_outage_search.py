@@ -25,25 +25,25 @@ def searched(board: Board, enough: int) -> None:
     """Press the button, and stop when so many findings are there."""
 
     async def search() -> None:
-        board.outage_search.toggle()
-        assert board.outage_search.search is not None
-        assert board.outage_search.search.analysis is None  # the click itself is over before the search begins
+        board.view.outage_search.toggle()
+        assert board.view.outage_search.search is not None
+        assert board.view.outage_search.search.analysis is None  # the click itself is over before the search begins
         await until(lambda: len(rows(board)) >= enough)
-        board.outage_search.toggle()
-        assert not board.outage_search.search.is_running
+        board.view.outage_search.toggle()
+        assert not board.view.outage_search.search.is_running
 
     asyncio.run(search())
 
 
 def rows(board: Board) -> list[Any]:
     """The findings on the screen: a text and a button each."""
-    box = board.outage_search._box
+    box = board.view.outage_search._box
     return [each.children for each in box._found.children] if box is not None else []
 
 
 def stands(board: Board) -> str:
-    assert board.outage_search._box is not None
-    return str(board.outage_search._box._state.value)
+    assert board.view.outage_search._box is not None
+    return str(board.view.outage_search._box._state.value)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -64,13 +64,13 @@ def test_a_finding_is_played_in_a_branch_and_the_way_back_leaves_no_trace(board:
     rows(board)[0][1].click()
     assert board.session is not before
     assert [["node1", "node2"]] * 2 == [board.session.running()[name] for name in ("vip", "httpd")]
-    assert "node1" in board.animator.animation.summary
+    assert "node1" in board.view.animator.animation.summary
     board.undo()  # one step, as everything that is done on the Board
     assert ["node1"] == board.session.running()["vip"]
-    assert board.outage_search._box is not None
-    board.outage_search._box._back.click()
+    assert board.view.outage_search._box is not None
+    board.view.outage_search._box._back.click()
     assert board.session is before
-    assert ("main",) == board.branches.names
+    assert ("main",) == board.controller.branches.names
 
 
 def test_a_finding_is_about_the_moment_of_the_search(board: Board) -> None:
@@ -83,7 +83,7 @@ def test_a_finding_is_about_the_moment_of_the_search(board: Board) -> None:
 
 def test_a_stopped_search_goes_on_where_it_was(board: Board) -> None:
     searched(board, 1)
-    hunt = board.outage_search.search
+    hunt = board.view.outage_search.search
     assert hunt is not None
     assert hunt.analysis is not None
     done = hunt.analysis.failover_table
@@ -99,7 +99,7 @@ def test_a_stopped_search_goes_on_where_it_was(board: Board) -> None:
 
 def test_the_failover_table_is_one_click_away(board: Board) -> None:
     searched(board, 1)
-    box = board.outage_search._box
+    box = board.view.outage_search._box
     assert box is not None
     box._table.value = True
     assert "<td>node1 loses power</td><td>moves to node2, 3 s</td>" in box._effects.value
@@ -108,10 +108,10 @@ def test_the_failover_table_is_one_click_away(board: Board) -> None:
 def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
     searched(board, 1)
     board.hidden = True
-    assert "none" == board.outage_search.widget.layout.display
-    board.outage_search.close()
+    assert "none" == board.view.outage_search.widget.layout.display
+    board.view.outage_search.close()
     handle_key(board, "x")
-    assert board.outage_search.search is None
+    assert board.view.outage_search.search is None
 
 
 def test_an_error_stands_where_the_findings_do(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -121,8 +121,8 @@ def test_an_error_stands_where_the_findings_do(board: Board, monkeypatch: pytest
     monkeypatch.setattr("hasim.lab.model.background_search.OutageSearch", broken)
 
     async def search() -> None:
-        board.outage_search.toggle()
-        await until(lambda: board.outage_search.search is not None and board.outage_search.search.is_finished)
+        board.view.outage_search.toggle()
+        await until(lambda: board.view.outage_search.search is not None and board.view.outage_search.search.is_finished)
         await asyncio.sleep(0)
 
     asyncio.run(search())
@@ -133,8 +133,10 @@ def test_without_a_service_there_is_nothing_to_take_down() -> None:
     board = Board(Session("bare"))
 
     async def search() -> None:
-        board.outage_search.toggle()
-        await until(lambda: board.outage_search.search is not None and not board.outage_search.search.is_running)
+        board.view.outage_search.toggle()
+        await until(
+            lambda: board.view.outage_search.search is not None and not board.view.outage_search.search.is_running
+        )
 
     asyncio.run(search())
     assert translate("weak.idle", "en") in stands(board)
@@ -144,11 +146,11 @@ def test_a_cluster_that_no_single_fault_takes_down_is_told_so() -> None:
     board = Board(parse_config(choose_cluster(1).text).create_session())
 
     async def search() -> None:
-        board.outage_search.toggle()
-        hunt = board.outage_search.search
+        board.view.outage_search.toggle()
+        hunt = board.view.outage_search.search
         assert hunt is not None
         await until(lambda: hunt.analysis is not None and hunt.analysis.trace_search.injection_count)
-        board.outage_search.toggle()
+        board.view.outage_search.toggle()
 
     asyncio.run(search())
     assert translate("check.safe", "en") in stands(board)

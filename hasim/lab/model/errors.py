@@ -1,0 +1,12 @@
+"""The handler for unexpected exceptions, which widget callbacks cannot raise to anyone."""
+
+import logging
+
+logger = logging.getLogger(__name__)
+
+
+def report_error(error: Exception) -> str:
+    """Log the traceback and return a one-line summary to display."""
+    summary = f"{type(error).__name__}: {error}"
+    logger.error("Unexpected %s", summary, exc_info=error)
+    return summary

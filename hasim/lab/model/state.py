@@ -1,0 +1,114 @@
+"""The observable state of a Board, and the step in which every change to it runs."""
+
+from collections.abc import Callable
+from contextlib import nullcontext
+
+from traitlets import Bool, HasTraits, Instance, Int, Unicode
+
+from hasim.cib import Unsupported
+from hasim.i18n import translate
+from hasim.lab.model.branches import BranchError, BranchSet
+from hasim.lab.model.errors import report_error
+from hasim.lab.model.user_actions import StepOutcome
+from hasim.session import Session, VerbError
+
+
+class BoardState(HasTraits):
+    """The traits that widgets observe. The lecture and the autosave use this part of the controller."""
+
+    session = Instance(Session)
+    """The session of the current branch."""
+    branches = Instance(BranchSet)
+    revision = Int()
+    """Incremented when the widgets must be updated from the session."""
+    progress = Int()
+    """Incremented when an input has been applied but the step is still running."""
+    auto = Bool(True)
+    """Whether the cluster settles after each step."""
+    hidden = Bool()
+    """Whether the results of steps are concealed, so that a class can predict them."""
+    large = Bool()
+    """Whether the Board fills the window in large type."""
+    expanded = Bool()
+    """Whether the advanced controls are open."""
+    panel = Unicode()
+    """The key of the open panel, or ""."""
+    explained = Unicode()
+    """The resource or node whose explanation is shown, or ""."""
+
+    def __init__(self, session: Session, lang: str) -> None:
+        super().__init__(session=session, branches=BranchSet(session, lang))
+        self.lang = lang
+        self.outcome = StepOutcome()
+        self._shown_world = self._last_revealed_world = session.world
+        self._in_step = False
+        self.observe(self._on_mode_change, ["hidden", "large"])
+
+    @property
+    def is_stale(self) -> bool:
+        """Whether the session has changed since the last refresh."""
+        return self._shown_world is not self.session.world
+
+    @property
+    def has_hidden_steps(self) -> bool:
+        """Whether the session has changed since results were hidden."""
+        return self.hidden and self._last_revealed_world is not self.session.world
+
+    def refresh(self) -> None:
+        """Notify the widgets that they must show the current state."""
+        self._shown_world = self.session.world
+        self.revision += 1
+
+    def show_progress(self) -> None:
+        """Notify the widgets that the first frame of a running step is available."""
+        self.progress += 1
+
+    def show_outcome(self, outcome: StepOutcome) -> None:
+        """Show the outcome of inputs that were applied elsewhere, for example by a cell."""
+        self.outcome = outcome
+        self.refresh()
+
+    def handle_error(self, error: Exception) -> str:
+        """Log an unexpected exception and return the message for the user."""
+        return translate("board.error", self.lang, error=report_error(error))
+
+    def run_step(self, note: str, action: Callable[[], object], *, grouped: bool = False) -> None:
+        """Call `action`, then show its outcome or its error.
+
+        `note` is logged in place of a command. With `grouped`, one undo reverts all inputs of the step.
+        """
+        self.outcome = StepOutcome([note] if note else [])
+        was_in_step, self._in_step = self._in_step, True
+        try:
+            with self.session.undo_group() if grouped else nullcontext():
+                action()
+        except Unsupported as error:
+            self.outcome.error = translate("board.unsupported", self.lang, error=error)
+        except BranchError as error:
+            self.outcome = StepOutcome(error=str(error))
+        except VerbError as error:
+            self.outcome.error = str(error)
+        except Exception as error:
+            self.outcome.error = self.handle_error(error)
+        finally:
+            self._in_step = was_in_step
+        self.refresh()
+
+    def replace_branches(self, branches: BranchSet, note: str = "") -> None:
+        """Replace all branches with restored ones or those of another session."""
+
+        def replace() -> None:
+            with self.hold_trait_notifications():
+                self.branches = branches
+                self._activate(branches.current)
+
+        self.run_step(note or translate("keep.resumed", self.lang), replace)
+
+    def _activate(self, branch: Session) -> None:
+        self.session = branch
+
+    def _on_mode_change(self, change: dict[str, object]) -> None:
+        if change["name"] == "hidden":
+            self._last_revealed_world = self.session.world
+        if not self._in_step:  # A step ends with a refresh of its own.
+            self.refresh()
