@@ -7,7 +7,7 @@ from contextlib import suppress
 from datetime import date
 from enum import IntEnum
 from html import escape
-from typing import Any
+from typing import Any, Final
 
 import ipywidgets as widgets
 from IPython import display as _display_module
@@ -15,6 +15,7 @@ from IPython import display as _display_module
 from hasim.course import Exercise, ExerciseResult, QuizExercise, load_exercises
 from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.generated import TASK_GENERATORS
+from hasim.course.generated.injected_faults import record_faults
 from hasim.course.notebooks import language
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.i18n import translate
@@ -30,6 +31,8 @@ _ipython: Any = _display_module  # IPython.display is untyped.
 DONE, OPEN, HINT = LIGHT.ok, LIGHT.error, LIGHT.accent
 RESULT_KEY = "verdict"
 """The session header key that stores the last result for display. Grading ignores it."""
+REQUESTED_KEY: Final = "asked"
+"""The session header key that stores the cell's original number once the learner has advanced past it."""
 
 
 class FeedbackLevel(IntEnum):
@@ -45,8 +48,7 @@ def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: in
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
-    answer
-    and the result from the autosave.
+    answer and the result from the autosave.
 
     Parameters
     ----------
@@ -86,8 +88,6 @@ def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: in
 def create_panel(exercise: Exercise, lang: str, feedback: FeedbackLevel) -> ExercisePanel:
     """Create the panel class that suits the exercise."""
     if exercise.name in TASK_GENERATORS:
-        from hasim.lab.lesson.generated_exercise import GeneratedExercisePanel
-
         return GeneratedExercisePanel(exercise, lang, feedback=feedback)
     return ExercisePanel(exercise, lang, feedback=feedback)
 
@@ -236,6 +236,61 @@ class ExercisePanel:
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:
     """Convert a result to its session file representation."""
     return {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
+
+
+class GeneratedExercisePanel(ExercisePanel):
+    """An exercise panel that records injected faults and can advance to the next generated cluster."""
+
+    def __init__(self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL) -> None:
+        super().__init__(exercise, lang, feedback=feedback)
+        self._watched: Session | None = None
+        self._observe_session()
+        self.buttons.children = (*self.buttons.children, self._create_button("another", self.next_variant, "random"))
+
+    def _observe_session(self) -> None:
+        """Observe the Board's current session, and adopt its number, which may differ after resuming."""
+        if self._watched is not None:
+            self._watched.remove_listener(self._record_faults)
+        self._watched = self.session
+        self._watched.add_listener(self._record_faults)
+        if (number := self._watched.header.get("exam")) != self.number:
+            self.exercise = TASK_GENERATORS[self.exercise.name](int(str(number)))
+
+    def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
+        """Also accept later variants that were reached from the cell's number."""
+        is_successor = (header.get("exercise"), header.get(REQUESTED_KEY)) == (self.exercise.name, self.number)
+        return is_successor or (super()._is_same_exercise(header) and REQUESTED_KEY not in header)
+
+    @property
+    def number(self) -> int:
+        """The number that the cluster was generated from."""
+        return int(self.exercise.setup.metadata["exam"])
+
+    def _record_faults(self) -> None:
+        record_faults(self.session)
+
+    def check(self) -> ExerciseResult:
+        """Record the injected faults and evaluate the cluster."""
+        self._observe_session()
+        self._record_faults()
+        self._set_html(
+            escape(translate("exercise.tries", self.lang))
+        )  # Evaluation is slow enough to need a status message.
+        return super().check()
+
+    def restart(self) -> None:
+        """Rewind to the initial state."""
+        self._observe_session()
+        super().restart()
+
+    def next_variant(self) -> None:
+        """Load the exercise for the next number on the same Board."""
+        self._observe_session()
+        number, requested = self.number + 1, self.session.header.get(REQUESTED_KEY, self.number)
+        self.exercise = TASK_GENERATORS[self.exercise.name](number)
+        self.open_new_session(translate("exercise.number", self.lang, number=number))
+        self._observe_session()
+        self.session.set_metadata(REQUESTED_KEY, requested)
 
 
 def parse_result(data: Any) -> ExerciseResult | None:

@@ -6,8 +6,7 @@ import pytest
 
 from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.generated.base_cluster import choose_cluster
-from hasim.lab.lesson.exercise import exercise
-from hasim.lab.lesson.generated_exercise import GeneratedExercisePanel
+from hasim.lab.lesson.exercise import GeneratedExercisePanel, exercise
 from hasim.lab.model import autosave_path
 
 
