@@ -20,9 +20,9 @@ def _no_others(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
     one, other = (Board(start.fork(""), title=title) for title in ("one", "other"))
-    assert DOCK.get_state()["front"] == other.name
+    assert DOCK.get_state()["front"] == other.view.name
     one.standby("node1")
-    assert DOCK.get_state()["front"] == one.name
+    assert DOCK.get_state()["front"] == one.view.name
     assert {"one", "other"} <= {each["title"] for each in DOCK.get_state()["boards"]}
 
 
@@ -30,7 +30,7 @@ def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
 def test_tabs_tell_the_lesson_from_its_exercises(start: Session, lang: str, tabs: list[str]) -> None:
     boards = [Board(start.fork(""), title="session", lang=lang), exercise("failover/bring-back", lang=lang).board]
     titles = {each["key"]: each["title"] for each in DOCK.get_state()["boards"]}
-    assert [titles[each.name] for each in boards] == tabs
+    assert [titles[each.view.name] for each in boards] == tabs
 
 
 def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
@@ -45,8 +45,8 @@ def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
     asyncio.run(click())
     assert not old.controller.is_stale
     news = DOCK.get_state()
-    assert news["front"] == new.name
-    assert [each["key"] for each in news["boards"] if each["title"] == "same"] == [new.name]
+    assert news["front"] == new.view.name
+    assert [each["key"] for each in news["boards"] if each["title"] == "same"] == [new.view.name]
 
 
 def test_of_two_boards_of_a_session_the_one_that_was_clicked_is_in_front(start: Session) -> None:

@@ -54,7 +54,7 @@ def test_a_board_that_nobody_has_is_forgotten(start: Session) -> None:
     made, _ = boards([start.fork("")])
     assert len(kernel.VIEWS) == before + 1
     for each in made:
-        each.widget.close_all()
+        each.view.widget.close_all()
     use(start)
     del made, each
     gc.collect()

@@ -15,8 +15,8 @@ def board(start: Session) -> Board:
     made = Board(start.fork(""))
     for _ in range(2):
         made.kill("httpd", "node1")
-    made.seek(0)
-    made.player.interval = 0
+    made.controller.seek(0)
+    made.controller.player.interval = 0
     return made
 
 
