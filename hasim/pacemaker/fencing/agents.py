@@ -374,7 +374,7 @@ _STUB, _BMC_STUB = StubFenceAgent(), StubBmcAgent()
 
 
 def find_fence_agent(type_: str, stub_agents: Collection[str] = ()) -> FenceAgent | None:
-    """Return the agent with that name, or a stub if ``stub_agents`` has ``stonith:NAME``; None if it is not installed."""
+    """Return the named agent, a stub if ``stub_agents`` has ``stonith:NAME``, or None if it is not installed."""
     if f"stonith:{type_}" in stub_agents:
         return _BMC_STUB if type_.startswith(BMC_AGENTS) else _STUB
     return FENCE_AGENTS.get(type_)
