@@ -83,7 +83,7 @@ def read_status(world: World, node: str) -> ClusterStatus | None:
 
 def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
     """Return the state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
-    return _cached(_CacheKey(copy, now, timezone))
+    return _build_status(_CacheKey(copy, now, timezone))
 
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
@@ -120,7 +120,7 @@ def unpack_cached(copy: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
 
 
 @lru_cache(maxsize=64)
-def _cached(key: _CacheKey) -> ClusterStatus:
+def _build_status(key: _CacheKey) -> ClusterStatus:
     copy = key.cib
     cluster = _unpack(key)
     dc = next((node.name for node in cluster.nodes if node.id == copy.root.get("dc-uuid")), None)
@@ -128,8 +128,8 @@ def _cached(key: _CacheKey) -> ClusterStatus:
     for leaf in cluster.leaves():
         if leaf.configured_id in resources:
             resources[leaf.configured_id] |= _read_roles(leaf)
-    attributes, failcounts = _transient(copy)
-    nodes = {node.name: _state(node) for node in cluster.nodes}
+    attributes, failcounts = _read_transient_attributes(copy)
+    nodes = {node.name: _read_node_state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
     return ClusterStatus(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
@@ -143,7 +143,7 @@ def _read_roles(leaf: Primitive) -> dict[str, str]:
     return {node.name: role.text for node in leaf.active_on}
 
 
-def _state(node: Node) -> str:
+def _read_node_state(node: Node) -> str:
     if node.unclean:
         return "unclean"
     if node.pending:
@@ -155,12 +155,12 @@ def _state(node: Node) -> str:
     return "maintenance" if node.maintenance else "online"
 
 
-def _transient(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
+def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
     attributes: Table = {}
     counts: dict[str, dict[str, int]] = {}
     for state in copy.status.all("node_state"):
         node = state.get("uname") or ""
-        for pair in _pairs(state):
+        for pair in _list_nvpairs(state):
             name, value = pair.get("name") or "", pair.get("value") or ""
             if name.startswith(FAIL_COUNT):
                 resource = name.removeprefix(FAIL_COUNT).partition("#")[0].partition(":")[0]
@@ -173,7 +173,7 @@ def _transient(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
     return attributes, counts
 
 
-def _pairs(state: Element) -> tuple[Element, ...]:
+def _list_nvpairs(state: Element) -> tuple[Element, ...]:
     section = state.find("transient_attributes", "instance_attributes")
     return section.children if section is not None else ()
 
@@ -189,7 +189,7 @@ def read_fail_counts(world: World | MutableCluster) -> dict[tuple[str, str], int
     return {
         (resource, node): count
         for copy in {id(copy): copy for copy in copies.values()}.values()
-        for resource, counts in _transient(copy)[1].items()
+        for resource, counts in _read_transient_attributes(copy)[1].items()
         for node, count in counts.items()
         if copies.get(node, fallback) is copy
     }
@@ -258,6 +258,6 @@ def compute_fingerprint(world: World) -> str:
     """Return a checksum of the power states, running resources and fail counts, ignoring time and tool output."""
     machines = {name: machine.on for name, machine in world.machines.items()}
     copies = {name: get_node_cib(world, name) for name in world.nodes}
-    failures = {name: _transient(copy)[1] for name, copy in copies.items() if copy is not None}
+    failures = {name: _read_transient_attributes(copy)[1] for name, copy in copies.items() if copy is not None}
     data = json.dumps([machines, find_running(world), failures], sort_keys=True)
     return f"{zlib.crc32(data.encode()):08x}"

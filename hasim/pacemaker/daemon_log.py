@@ -41,7 +41,7 @@ def log_pacemaker(
         return
     if stage.dialect.logs_with_corosync:
         line = f"{_format_timestamp(stage)} [{pid}] {node} {daemon:>10}: {severity:>8}: {function}:\t{text}"
-        if logfile := _corosync_logfile(stage, node):
+        if logfile := _get_corosync_logfile(stage, node):
             append_log(stage, node, logfile, line)
     else:
         line = f"{_format_timestamp(stage, True)} {node} {daemon:<20}[{pid}] ({function}) \t{severity}: {text}"
@@ -50,6 +50,6 @@ def log_pacemaker(
         syslog(stage, node, daemon, f" {severity}: {text}", pid)
 
 
-def _corosync_logfile(stage: MutableCluster, node: str) -> str:
+def _get_corosync_logfile(stage: MutableCluster, node: str) -> str:
     corosync = stage.stacks[node].corosync
     return corosync.conf.logfile if corosync else "/var/log/cluster/corosync.log"

@@ -59,19 +59,19 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
     if agent is None or agent.in_executor or not is_running(machine, agent, parameters):
         return None
     if primitive.get("class") in ("systemd", "service"):
-        return _main_process(machine, primitive.get("type") or "")
+        return _find_main_process(machine, primitive.get("type") or "")
     idle = replace(machine, processes=ProcessTable())
-    processes = () if agent.is_running(idle, parameters) else _processes(machine)
+    processes = () if agent.is_running(idle, parameters) else _list_process_candidates(machine)
     without = chain(processes, _list_candidates(machine, parameters))
     return next((thing for thing, rest in without if not agent.is_running(rest, parameters)), None)
 
 
-def _main_process(machine: Machine, name: str) -> Process | None:
+def _find_main_process(machine: Machine, name: str) -> Process | None:
     state = machine.units.get(name if "." in name else f"{name}.service")
     return machine.find_process(state.main_pid) if state is not None else None
 
 
-def _processes(machine: Machine) -> Iterator[tuple[FaultTarget, Machine]]:
+def _list_process_candidates(machine: Machine) -> Iterator[tuple[FaultTarget, Machine]]:
     """Return each process with a copy of the machine that lacks it."""
     for process in machine.processes.by_pid.values():
         yield process, replace(machine, processes=machine.processes.remove(process.pid))

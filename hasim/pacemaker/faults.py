@@ -15,21 +15,21 @@ from hasim.pacemaker.records import FaultRecord
 from hasim.pacemaker.world import MutableCluster
 
 
-def _node(stage: MutableCluster, where: Mapping[str, Any]) -> str:
+def _read_node(stage: MutableCluster, where: Mapping[str, Any]) -> str:
     name = where.get("node")
     if name not in stage.machines:
         raise ValueError(f"unknown node {name!r}; there are {', '.join(stage.machines)}")
     return str(name)
 
 
-def _between(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
+def _read_node_pair(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     pair = where.get("between")
     if not isinstance(pair, Sequence) or isinstance(pair, str) or len(pair) != 2 or pair[0] == pair[1]:
         raise ValueError("between needs the names of two nodes")
-    return _node(stage, {"node": pair[0]}), _node(stage, {"node": pair[1]})
+    return _read_node(stage, {"node": pair[0]}), _read_node(stage, {"node": pair[1]})
 
 
-def _host(where: Mapping[str, Any]) -> str:
+def _read_host(where: Mapping[str, Any]) -> str:
     host = where.get("host")
     if not isinstance(host, str) or not host:
         raise ValueError("host needs an address")
@@ -37,7 +37,7 @@ def _host(where: Mapping[str, Any]) -> str:
 
 
 def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
-    node = _node(stage, where)
+    node = _read_node(stage, where)
     stage.record(FaultRecord(stage.time, node, f"{node} loses power", fault="power-off"))
     power_off(stage, node)
     stage.wake_dormant()
@@ -45,7 +45,7 @@ def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """Fail a machine together with its BMC, so that it cannot be started until ``power-on`` repairs it."""
-    node = _node(stage, where)
+    node = _read_node(stage, where)
     stage.record(FaultRecord(stage.time, node, f"{node} breaks down", fault="broken"))
     power_off(stage, node)
     stage.machines[node] = replace(stage.machines[node], broken=True)
@@ -53,7 +53,7 @@ def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 
 def _power_on(stage: MutableCluster, where: Mapping[str, Any]) -> None:
-    node = _node(stage, where)
+    node = _read_node(stage, where)
     stage.record(FaultRecord(stage.time, node, f"{node} is switched on", fault="power-on"))
     if stage.machines[node].broken:
         stage.machines[node] = replace(stage.machines[node], broken=False)
@@ -81,16 +81,16 @@ def _make_network_fault(
     return apply
 
 
-def _disk(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
+def _read_disk(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     disk = where.get("disk", SHARED[0])
     if disk not in SHARED:
         raise ValueError(f"unknown shared disk {disk!r}; there are {', '.join(SHARED)}")
-    return _node(stage, where), str(disk)
+    return _read_node(stage, where), str(disk)
 
 
 def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """Cut a machine's path to a shared disk, keeping the data written so far."""
-    node, disk = _disk(stage, where)
+    node, disk = _read_disk(stage, where)
     for name, directory in stage.storage.attached:
         if name == node:
             save(stage, name, directory)
@@ -99,7 +99,7 @@ def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 
 def _restore_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
-    node, disk = _disk(stage, where)
+    node, disk = _read_disk(stage, where)
     stage.storage = stage.storage.reconnect_disk(node, disk)
     stage.record(FaultRecord(stage.time, node, f"{node} reaches {disk} again", fault="disk-found", disk=disk))
 
@@ -108,18 +108,18 @@ FAULTS: Mapping[str, Callable[..., None]] = {
     "power-off": _power_off,
     "power-on": _power_on,
     "broken": _break_down,
-    "unplug": _make_network_fault(lambda net, stage, where: net.unplug(_node(stage, where)), "unplug"),
-    "plug": _make_network_fault(lambda net, stage, where: net.plug(_node(stage, where)), "plug"),
-    "cut": _make_network_fault(lambda net, stage, where: net.cut(*_between(stage, where)), "cut"),
-    "heal": _make_network_fault(lambda net, stage, where: net.heal(*_between(stage, where)), "heal"),
+    "unplug": _make_network_fault(lambda net, stage, where: net.unplug(_read_node(stage, where)), "unplug"),
+    "plug": _make_network_fault(lambda net, stage, where: net.plug(_read_node(stage, where)), "plug"),
+    "cut": _make_network_fault(lambda net, stage, where: net.cut(*_read_node_pair(stage, where)), "cut"),
+    "heal": _make_network_fault(lambda net, stage, where: net.heal(*_read_node_pair(stage, where)), "heal"),
     "unreachable": _make_network_fault(
-        lambda net, stage, where: net.block_address(_node(stage, where), _host(where)), "unreachable"
+        lambda net, stage, where: net.block_address(_read_node(stage, where), _read_host(where)), "unreachable"
     ),
     "reachable": _make_network_fault(
-        lambda net, stage, where: net.unblock_address(_node(stage, where), _host(where)), "reachable"
+        lambda net, stage, where: net.unblock_address(_read_node(stage, where), _read_host(where)), "reachable"
     ),
-    "host-down": _make_network_fault(lambda net, stage, where: net.switch_off(_host(where)), "host-down"),
-    "host-up": _make_network_fault(lambda net, stage, where: net.switch_on(_host(where)), "host-up"),
+    "host-down": _make_network_fault(lambda net, stage, where: net.switch_off(_read_host(where)), "host-down"),
+    "host-up": _make_network_fault(lambda net, stage, where: net.switch_on(_read_host(where)), "host-up"),
     "disk-lost": _lose_disk,
     "disk-found": _restore_disk,
 }

@@ -96,7 +96,9 @@ class ServiceState:
 def find_services(world: World) -> tuple[Service, ...]:
     """Return the services that are served now, each with the parts that run."""
     known = get_current_cib(world)
-    candidates = [_service(world, element, known) for element in known.resources.children] if known is not None else []
+    candidates = (
+        [_build_service(world, element, known) for element in known.resources.children] if known is not None else []
+    )
     return tuple(service for service in candidates if service is not None)
 
 
@@ -107,7 +109,9 @@ def find_unserved(world: World) -> tuple[str, ...]:
         return ()
     served |= find_stopped_ids(known, int(world.now), world.timezone)
     return tuple(
-        element.id for element in known.resources.children if element.id not in served and _parts(world, element, known)
+        element.id
+        for element in known.resources.children
+        if element.id not in served and _list_parts(world, element, known)
     )
 
 
@@ -120,9 +124,9 @@ def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
     }
 
 
-def _service(world: World, element: Element, known: Cib) -> Service | None:
+def _build_service(world: World, element: Element, known: Cib) -> Service | None:
     machines = [machine for machine in world.machines.values() if machine.on]
-    parts = [part for part in _parts(world, element, known) if _is_running(part, machines)]
+    parts = [part for part in _list_parts(world, element, known) if _is_running(part, machines)]
     if not parts:
         return None
     clone = element.tag in ("clone", "master", "bundle")
@@ -134,7 +138,7 @@ def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
     return any(part.is_running(machine) for machine in machines)
 
 
-def _parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
+def _list_parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
     inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
     unique = read_unique_instances(known, int(world.now), world.timezone)
     parts = (
@@ -155,10 +159,10 @@ def read_part(primitive: Element, stub_agents: Collection[str], instances: Itera
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
-    return ServicePart(primitive.id, agent, parameters, _kind(type_, parameters[0]), has_clients)
+    return ServicePart(primitive.id, agent, parameters, _classify_part(type_, parameters[0]), has_clients)
 
 
-def _kind(type_: str, parameters: Mapping[str, str]) -> PartKind:
+def _classify_part(type_: str, parameters: Mapping[str, str]) -> PartKind:
     if type_ in ADDRESSES:
         return PartKind.ADDRESS
     shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE

@@ -44,9 +44,15 @@ def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
             )
     clones = [element for element in cib.resources.children if element.tag in ("clone", "master")]
     single = sum(
-        1 for element in cib.resources.children if element.tag not in ("clone", "master") for _ in _members(element)
+        1
+        for element in cib.resources.children
+        if element.tag not in ("clone", "master")
+        for _ in _iter_primitives(element)
     )
-    if single + sum(_get_clone_max(cib, clone) * len(list(_members(clone))) for clone in clones) > MAX_INSTANCES:
+    if (
+        single + sum(_get_clone_max(cib, clone) * len(list(_iter_primitives(clone))) for clone in clones)
+        > MAX_INSTANCES
+    ):
         yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
     if _count_guests(cib) > MAX_GUESTS:
         yield Unsupported(f"more than {MAX_GUESTS} instances of bundles and virtual machines in a running cluster")
@@ -62,7 +68,7 @@ def _count_guests(cib: Cib) -> int:
     return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in counts)
 
 
-def _members(resource: Element) -> Iterator[Element]:
+def _iter_primitives(resource: Element) -> Iterator[Element]:
     return (element for element in resource.walk() if element.tag == "primitive")
 
 
@@ -74,7 +80,7 @@ def _get_clone_max(cib: Cib, clone: Element) -> int:
     return max(limits, default=len(cib.nodes.all("node")))
 
 
-def agent_file(agent_class: str, provider: str, type_: str) -> str | None:
+def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
     """Return the path of an agent's file on a machine; None for a standard whose agents are not files."""
     if agent_class == "ocf":
         return f"/usr/lib/ocf/resource.d/{provider}/{type_}"
@@ -84,5 +90,5 @@ def agent_file(agent_class: str, provider: str, type_: str) -> str | None:
 def _is_installed(primitive: Element, machine: Machine) -> bool:
     """Return whether a real cluster would find the agent; those that are not files are assumed to be installed."""
     names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
-    path = agent_file(*names)
+    path = get_agent_path(*names)
     return path is None or machine.find_file(path) is not None

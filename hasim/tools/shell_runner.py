@@ -25,7 +25,7 @@ from hasim.linux.shell.interpreter import ShellInterpreter
 from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, collect
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.unsupported import agent_file
+from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import MutableCluster
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crmsh.agents import use_extra_agents
@@ -114,7 +114,7 @@ def run_line(stage: MutableCluster, node: str, line: str) -> CommandResult:
 
 def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
     """Return whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
-    path = agent_file(*name.split(":"))
+    path = get_agent_path(*name.split(":"))
     return path is not None and stage.machines[node].find_file(path) is not None
 
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import pytest
 
 from hasim.cib import Cib
-from hasim.pacemaker.agents.stub import pid_file
+from hasim.pacemaker.agents.stub import get_pid_file
 from hasim.session import Session
 from hasim.session.scenarios.host_requirements import HostRequirements
 from tests.support.cib_xml import cib, nvpairs, primitive, promotable
@@ -38,7 +38,7 @@ def test_an_unknown_agent_runs_under_its_own_name_and_fails_when_its_process_is_
     (node,) = roles(session, "sap")
     assert session.running()["sap"] == [node]
     assert "SAPInstance" in session.run(node, "ps -ef").stdout
-    session.run(node, f"kill -9 $(cat {pid_file('sap')})")
+    session.run(node, f"kill -9 $(cat {get_pid_file('sap')})")
     assert session.running()["sap"] == []
     session.settle()
     assert failcounts(session) == {"sap": {node: 1}}

@@ -29,7 +29,7 @@ def find_pid_file(machine: Machine, config: str) -> str:
     if files is None or not files.has_same_entries(machine.files, *aside):
         directives, read = {"serverroot": DEFAULT_ROOT, "pidfile": DEFAULT_FILE}, list[str]()
         _read(machine, config, directives, read, _DEPTH)
-        path = _absolute(directives["pidfile"], directives["serverroot"])
+        path = _make_absolute(directives["pidfile"], directives["serverroot"])
         aside = () if any(f"{_resolve(machine, source)}/".startswith(_ASIDE) for source in read) else _ASIDE
     _cache[key] = machine.files, aside, path
     return path
@@ -43,7 +43,7 @@ def _resolve(machine: Machine, path: str) -> str:
         return path
 
 
-def _absolute(path: str, root: str) -> str:
+def _make_absolute(path: str, root: str) -> str:
     return path if path.startswith("/") else f"{root.rstrip('/')}/{path}"
 
 
@@ -58,13 +58,13 @@ def _read(machine: Machine, path: str, directives: dict[str, str], read: list[st
         if name in directives:
             directives[name] = value
         else:
-            pattern = _absolute(value, directives["serverroot"])
+            pattern = _make_absolute(value, directives["serverroot"])
             read.append(pattern.rpartition("/")[0])
-            for included in _matching(machine, pattern):
+            for included in _expand_glob(machine, pattern):
                 _read(machine, included, directives, read, depth - 1)
 
 
-def _matching(machine: Machine, pattern: str) -> list[str]:
+def _expand_glob(machine: Machine, pattern: str) -> list[str]:
     folder, _, name = pattern.rpartition("/")
     if not machine.files.is_dir(folder):
         return []

@@ -46,7 +46,7 @@ def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
     """Seconds to wait for a host that does not answer; by default its share of the operation's timeout."""
     timeout = call.parameters.get("timeout", "")
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
-    seconds = _number(timeout, 0) if timeout else share
+    seconds = _parse_number(timeout, 0) if timeout else share
     return 5 if seconds < 1 else 300 if seconds > 1000 else seconds
 
 
@@ -71,7 +71,7 @@ class Ping(ResourceAgent):
     def _ping_hosts(self, call: AgentCall) -> tuple[int, int]:
         """Ping every host: (how many of them answer, the duration in ms)."""
         hosts = call.parameters.get("host_list", "").split()
-        attempts = _number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_early_agents else 3)
+        attempts = _parse_number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_early_agents else 3)
         timeout = _read_timeout(call, len(hosts), attempts)
         alive, duration = 0, OVERHEAD
         for host in hosts:
@@ -83,7 +83,7 @@ class Ping(ResourceAgent):
     def _update(self, call: AgentCall, alive: int) -> int:
         """Send the score to the attribute daemon, and return it."""
         parameters = call.parameters
-        score = alive * _number(parameters.get("multiplier"), 1)
+        score = alive * _parse_number(parameters.get("multiplier"), 1)
         delay = parse_duration(parameters.get("dampen", "5s")) or 0
         name = parameters.get("name", "pingd")
         attributes.update(call.stage, call.node, call.node, name, str(score), delay=delay, set_delay=True)
@@ -129,5 +129,5 @@ class Ping(ResourceAgent):
     reload_agent = reload
 
 
-def _number(text: str | None, default: int) -> int:
+def _parse_number(text: str | None, default: int) -> int:
     return int(text) if text and text.isdecimal() else default

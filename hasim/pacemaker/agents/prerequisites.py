@@ -188,7 +188,7 @@ def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[
     mounts = {
         candidate.id: read_parameters(candidate).get("directory", "").rstrip("/")
         for candidate in known
-        if _mounts(candidate)
+        if _is_filesystem(candidate)
     }
     for name, text in paths.items():
         for path in text.split() if name in FILES and type_ != "Filesystem" else ():
@@ -205,5 +205,5 @@ def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[
                 )
 
 
-def _mounts(primitive: Element) -> bool:
+def _is_filesystem(primitive: Element) -> bool:
     return primitive.get("type") == "Filesystem"

@@ -43,7 +43,7 @@ UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 FOLDER = "/run/resource-agents"
 
 
-def pid_file(resource: str) -> str:
+def get_pid_file(resource: str) -> str:
     """Return the path of the file with the process ID of a resource."""
     return f"{FOLDER}/{resource}.pid"
 
@@ -102,7 +102,7 @@ class StubAgent(ResourceAgent):
             command = f"{request.type} {request.resource}"
             data = {"resource": request.resource, **self._get_guest(call)}
             pid = spawn(call.stage, call.node, request.type, command, data=data)
-            call.set_machine(call.machine.with_file(pid_file(request.resource), f"{pid}\n", now=call.stage.now))
+            call.set_machine(call.machine.with_file(get_pid_file(request.resource), f"{pid}\n", now=call.stage.now))
         self._update_score(call, promoted=False)
         return ActionResult(OK, after=START)
 
@@ -113,7 +113,7 @@ class StubAgent(ResourceAgent):
             return waits
         if process is not None:
             kill(call.stage, call.node, process.pid)
-        call.set_machine(call.machine.without_file(pid_file(call.request.resource)))
+        call.set_machine(call.machine.without_file(get_pid_file(call.request.resource)))
         self._update_score(call, None)
         return ActionResult(ERROR if self._process(call) else OK, after=STOP)
 
@@ -202,14 +202,14 @@ def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promote
     """
     if not recorded:
         return PROMOTED_SCORE if promoted else UNPROMOTED_SCORE
-    highest = max(recorded.values(), key=_number)
+    highest = max(recorded.values(), key=_parse_score)
     own = recorded.get(node, highest)
-    if not promoted and _number(own) == _number(highest):
-        own = min((text for text in recorded.values() if _number(text) >= 0), key=_number, default=own)
+    if not promoted and _parse_score(own) == _parse_score(highest):
+        own = min((text for text in recorded.values() if _parse_score(text) >= 0), key=_parse_score, default=own)
     return (highest if promoted else own) or None
 
 
-def _number(score: str) -> int:
+def _parse_score(score: str) -> int:
     """Return a score as a number; an instance without a score counts as -1, as it cannot be promoted."""
     return parse_score(score, -1)
 
@@ -217,11 +217,11 @@ def _number(score: str) -> int:
 def _find_promotable(call: AgentCall) -> Mapping[str, int]:
     """All primitives in promotable clones, from the node's copy of the CIB, with how many may be promoted at once."""
     cib = call.stage.stacks[call.node].cib
-    return _promotable_in(cib.resources) if cib is not None else {}
+    return _read_promoted_max(cib.resources) if cib is not None else {}
 
 
 @cache_by_identity(16)
-def _promotable_in(resources: Element) -> Mapping[str, int]:
+def _read_promoted_max(resources: Element) -> Mapping[str, int]:
     limits = {}
     for clone in filter(None, map(upgrade_resource, resources.walk())):
         meta = {

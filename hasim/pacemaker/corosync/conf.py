@@ -257,7 +257,7 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
         allow_downscale=quorum.number("allow_downscale") == 1,
         device=device,
         watchdog_device=tree.first("resources").keys.get("watchdog_device", ""),
-        logfile=_logfile(tree.first("logging")),
+        logfile=_read_logfile(tree.first("logging")),
         keyfile=totem.keys.get("keyfile", AUTHKEY),
         links=_count_links(totem, nodes, dialect),
         warning=75 if old else totem.number("token_warning", 75),
@@ -306,7 +306,7 @@ def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceCon
     )
 
 
-def _logfile(logging: ConfSection) -> str:
+def _read_logfile(logging: ConfSection) -> str:
     """Return the log file, or "" if corosync does not write to one."""
     return logging.keys.get("logfile", "") if logging.keys.get("to_logfile") == "yes" else ""
 

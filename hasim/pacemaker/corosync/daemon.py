@@ -62,12 +62,12 @@ def _log_start(stage: MutableCluster, node: str) -> None:
     if corosync and is_loopback(bound) and corosync.conf.transport != "knet":
         bound = LOOPBACK
     log_corosync(stage, node, "TOTEM", f"The network interface [{bound}] is now up.")
-    conf = _conf(stage.stacks[node])
+    conf = _find_conf(stage.stacks[node])
     if conf and conf.provider:
         log_corosync(stage, node, "QUORUM", f"Using quorum provider {conf.provider}")
 
 
-def _conf(stack: NodeStack) -> CorosyncConf | None:
+def _find_conf(stack: NodeStack) -> CorosyncConf | None:
     return stack.corosync.conf if stack.corosync else None
 
 

@@ -37,17 +37,17 @@ class StartupError(Exception):
 
 def read_files(stage: MutableCluster, node: str, pid: int) -> CorosyncState:
     """Read a machine's files and return its Corosync. Raises ConfError and StartError."""
-    conf = _configuration(stage, node)
+    conf = _load_conf(stage, node)
     for what in _find_unsupported(stage, node, conf):
         raise StartupError(str(what))
     if not stage.dialect.has_corosync_2:
         _check_nodelist(stage, node, conf)
-    key = _key(stage, node, conf) if conf.encrypted else ""
+    key = _read_authkey(stage, node, conf) if conf.encrypted else ""
     if key and not stage.dialect.has_corosync_2 and conf.transport != "knet":
         raise StartupError(_KNET_ONLY)
     bound = _find_bind_address(stage, node, conf)
     return CorosyncState(
-        *(pid, conf, _node_id(stage, node, conf, bound), key, bound),
+        *(pid, conf, _choose_node_id(stage, node, conf, bound), key, bound),
         waiting=conf.wait_for_all,
         expected=conf.votes,
         watchdog=_has_watchdog(stage, node, conf),
@@ -58,7 +58,7 @@ def read_files(stage: MutableCluster, node: str, pid: int) -> CorosyncState:
 def _reject_unsupported(stage: MutableCluster, node: str) -> None:
     """Raise Unsupported if corosync.conf uses something that hasim does not model; a broken file is ignored here."""
     try:
-        conf = _configuration(stage, node)
+        conf = _load_conf(stage, node)
     except (ConfError, StartupError):
         return
     for what in _find_unsupported(stage, node, conf):
@@ -68,19 +68,19 @@ def _reject_unsupported(stage: MutableCluster, node: str) -> None:
 def _find_unsupported(stage: MutableCluster, node: str, conf: CorosyncConf) -> Iterable[Unsupported]:
     for what in find_unsupported_settings(conf.tree, stage.dialect):
         yield Unsupported(f"the setting {what} in corosync.conf")
-    if _by_interface(stage, conf) and _find_bind_address(stage, node, conf) not in (
+    if _is_bound_by_interface(stage, conf) and _find_bind_address(stage, node, conf) not in (
         LOOPBACK,
         stage.network.addresses[node],
     ):
         yield Unsupported(f"a bindnetaddr of another network than the cluster's ({conf.network}) in corosync.conf")
     if conf.links > len(stage.network.links):
         yield Unsupported("a second ring or link without a second network between the machines in corosync.conf")
-    versions = [_version(machine) for machine in stage.machines.values()]
+    versions = [_read_config_version(machine) for machine in stage.machines.values()]
     if len(set(versions) - {None}) > 1:
         yield Unsupported("different values of totem.config_version in corosync.conf")
 
 
-def _version(machine: Machine) -> str | None:
+def _read_config_version(machine: Machine) -> str | None:
     """Return the config_version in a machine's corosync.conf; None if the file is missing or invalid."""
     file = machine.find_file(PATH)
     try:
@@ -89,7 +89,7 @@ def _version(machine: Machine) -> str | None:
         return None
 
 
-def _configuration(stage: MutableCluster, node: str) -> CorosyncConf:
+def _load_conf(stage: MutableCluster, node: str) -> CorosyncConf:
     file = stage.machines[node].find_file(PATH)
     if file is None:
         raise StartupError(f"Can't read file {PATH}: No such file or directory")
@@ -103,7 +103,7 @@ def _check_nodelist(stage: MutableCluster, node: str, conf: CorosyncConf) -> Non
     for entry in conf.nodes:
         if entry.address not in stage.machines and resolve(stage, node, entry.address) is None:
             raise StartupError(f"failed to parse node address '{entry.address}'")
-    own = _entry(stage, node, conf)
+    own = _find_local_entry(stage, node, conf)
     if conf.transport == "knet":
         _check_ids(conf, own)
     if own is None:
@@ -118,23 +118,23 @@ def _check_ids(conf: CorosyncConf, own: NodeEntry | None) -> None:
             raise StartupError(f"Knet requires an explicit nodeid to be specified for address '{entry.address}'.")
 
 
-def _key(stage: MutableCluster, node: str, conf: CorosyncConf) -> str:
+def _read_authkey(stage: MutableCluster, node: str, conf: CorosyncConf) -> str:
     file = stage.machines[node].find_file(conf.keyfile)
     if file is None:
         raise StartupError(f"Could not open {conf.keyfile}: No such file or directory")
     return str(file.content)
 
 
-def _entry(stage: MutableCluster, node: str, conf: CorosyncConf) -> NodeEntry | None:
+def _find_local_entry(stage: MutableCluster, node: str, conf: CorosyncConf) -> NodeEntry | None:
     return next((candidate for candidate in conf.nodes if is_entry_for(stage, node, candidate, node)), None)
 
 
-def _node_id(stage: MutableCluster, node: str, conf: CorosyncConf, bound: str) -> int:
-    entry = _entry(stage, node, conf)
+def _choose_node_id(stage: MutableCluster, node: str, conf: CorosyncConf, bound: str) -> int:
+    entry = _find_local_entry(stage, node, conf)
     return entry.node_id if entry and entry.node_id else derive_node_id(bound)
 
 
-def _by_interface(stage: MutableCluster, conf: CorosyncConf) -> bool:
+def _is_bound_by_interface(stage: MutableCluster, conf: CorosyncConf) -> bool:
     """Return whether the local address comes from an interface: only Corosync 2 without a nodelist does that."""
     return stage.dialect.has_corosync_2 and not conf.nodes
 
@@ -145,8 +145,8 @@ def _find_bind_address(stage: MutableCluster, node: str, conf: CorosyncConf) -> 
     It is a loopback address if no interface matches, or if /etc/hosts maps the machine's own name to one.
     """
     own = stage.network.addresses[node]
-    if not _by_interface(stage, conf):
-        entry = _entry(stage, node, conf)
+    if not _is_bound_by_interface(stage, conf):
+        entry = _find_local_entry(stage, node, conf)
         named = lookup_hosts_file(stage, node, entry.address) if entry is not None else None
         if named is None or not is_loopback(named):
             return own

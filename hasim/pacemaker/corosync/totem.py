@@ -105,7 +105,7 @@ def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
     group first.
     """
     running = [n for n in stage.nodes if (c := stage.stacks[n].corosync) is not None and c.ring[1]]
-    rest = sorted(running, key=lambda n: _id(stage, n))
+    rest = sorted(running, key=lambda n: _get_node_id(stage, n))
     groups = []
     while rest:
         group: list[str] = []
@@ -117,7 +117,7 @@ def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
     return groups
 
 
-def _id(stage: MutableCluster, node: str) -> int:
+def _get_node_id(stage: MutableCluster, node: str) -> int:
     corosync = stage.stacks[node].corosync
     return corosync.node_id if corosync else 0
 
@@ -125,11 +125,11 @@ def _id(stage: MutableCluster, node: str) -> int:
 def update_membership(stage: MutableCluster, orderly: str = "") -> None:
     """Compare the connectivity with the current rings, and schedule new rings where they differ."""
     for group in find_partitions(stage):
-        rings = {name: set(_members(stage, name)) for name in group}
+        rings = {name: set(_get_members(stage, name)) for name in group}
         if all(members == set(group) for members in rings.values()):
             continue
         lost = set().union(*rings.values()) - set(group)
-        delay = _delay(stage, group, lost - {orderly})
+        delay = _get_ring_delay(stage, group, lost - {orderly})
         if lost and delay > LEAVE:
             for name in group:
                 _log_token_loss(stage, name)
@@ -138,27 +138,27 @@ def update_membership(stage: MutableCluster, orderly: str = "") -> None:
 
 def get_delivery_delay(stage: MutableCluster, node: str) -> int:
     """Ms until messages from a node are delivered again: a ring that has lost its token delivers nothing."""
-    members = set(_members(stage, node))
+    members = set(_get_members(stage, node))
     rings = [event for event in stage.list_pending(events.RingDue) if node in event.data.group]
     ends = [event.time for event in rings if members - set(event.data.group)]
     return max(ends) - stage.time + 1 if ends else 0
 
 
-def _members(stage: MutableCluster, node: str) -> tuple[str, ...]:
+def _get_members(stage: MutableCluster, node: str) -> tuple[str, ...]:
     corosync = stage.stacks[node].corosync
     return corosync.members if corosync else ()
 
 
-def _delay(stage: MutableCluster, group: tuple[str, ...], lost: set[str]) -> int:
+def _get_ring_delay(stage: MutableCluster, group: tuple[str, ...], lost: set[str]) -> int:
     confs = [c.conf for n in group if (c := stage.stacks[n].corosync)]
     if lost:
         return max(conf.token + conf.consensus for conf in confs) - ROTATION
-    if set(_members(stage, group[0])) - set(group):
+    if set(_get_members(stage, group[0])) - set(group):
         return LEAVE
     return RELINK if _needs_relink(stage, group) else MERGE
 
 
-def _seen(stage: MutableCluster, node: str) -> list[KnownPeer]:
+def _list_known_peers(stage: MutableCluster, node: str) -> list[KnownPeer]:
     corosync = stage.stacks[node].corosync
     return list(corosync.seen.values()) if corosync else []
 
@@ -166,7 +166,7 @@ def _seen(stage: MutableCluster, node: str) -> list[KnownPeer]:
 def _needs_relink(stage: MutableCluster, group: tuple[str, ...]) -> bool:
     """Return whether knet first has to detect that its links to known nodes are up again, which takes longer."""
     knet = any(c.conf.transport == "knet" for n in group if (c := stage.stacks[n].corosync))
-    return knet and all({seen.name for seen in _seen(stage, name)} >= set(group) for name in group)
+    return knet and all({seen.name for seen in _list_known_peers(stage, name)} >= set(group) for name in group)
 
 
 def _log_token_loss(stage: MutableCluster, node: str) -> None:
@@ -207,7 +207,7 @@ def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent[events.Tok
 def on_ring_due(stage: MutableCluster, event: ScheduledEvent[events.RingDue]) -> None:
     """Form the new ring that was scheduled, unless the partition has changed again."""
     group = event.data.group
-    if group in find_partitions(stage) and any(set(_members(stage, name)) != set(group) for name in group):
+    if group in find_partitions(stage) and any(set(_get_members(stage, name)) != set(group) for name in group):
         form_ring(stage, group, event.data.announced)
 
 
@@ -217,7 +217,7 @@ def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = ""
     ``announced`` is a node that said it would leave.
     """
     sequence = max(stage.stacks[name].ring_sequence for name in group) + 4
-    ids = [_id(stage, name) for name in group]
+    ids = [_get_node_id(stage, name) for name in group]
     changes = []
     leader = next((c for n in group if (c := stage.stacks[n].corosync) is not None and c.quorate), None)
     for name in group:

@@ -31,7 +31,7 @@ def recalculate_quorum(
     votes.
     """
     conf = corosync.conf
-    total = count_votes(corosync, members, ids) + (device_votes(corosync) if corosync.cast else 0)
+    total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.cast else 0)
     if not conf.provider or not conf.votes:
         return replace(corosync, members=members, total=total, quorate=False)
     expected = max(corosync.expected or conf.votes, total)
@@ -62,7 +62,7 @@ def adopt_expected_votes(corosync: CorosyncState, quorate: CorosyncState) -> Cor
     return replace(corosync, expected=quorate.expected, waiting=False)
 
 
-def device_votes(corosync: CorosyncState) -> int:
+def count_device_votes(corosync: CorosyncState) -> int:
     """Return the number of votes that the quorum device can give; 0 without one."""
     return corosync.conf.device.votes if corosync.conf.device else 0
 

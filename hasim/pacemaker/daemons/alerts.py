@@ -53,19 +53,19 @@ def read_alerts(stage: MutableCluster, node: str) -> Iterator[Alert]:
     cib = stage.stacks[node].cib
     section = cib.configuration.first("alerts") if cib is not None else None
     for alert in section.all("alert") if section is not None else ():
-        meta, own = _pairs(alert, "meta_attributes"), _pairs(alert, "instance_attributes")
+        meta, own = _read_nvpairs(alert, "meta_attributes"), _read_nvpairs(alert, "instance_attributes")
         kinds, names = _read_selection(alert)
         recipients: list[Element | None] = [*alert.all("recipient")]
         for recipient in recipients or [None]:
-            inner = {**meta, **(_pairs(recipient, "meta_attributes") if recipient is not None else {})}
-            environment = {**own, **(_pairs(recipient, "instance_attributes") if recipient is not None else {})}
+            inner = {**meta, **(_read_nvpairs(recipient, "meta_attributes") if recipient is not None else {})}
+            environment = {**own, **(_read_nvpairs(recipient, "instance_attributes") if recipient is not None else {})}
             if is_true(inner.get("enabled", "true")):
                 value = (recipient.get("value") or "") if recipient is not None else ""
                 form = inner.get("timestamp-format", FORMAT)
                 yield Alert(alert.id, alert.get("path") or "", value, kinds, names, environment, form)
 
 
-def _pairs(element: Element, tag: str) -> dict[str, str]:
+def _read_nvpairs(element: Element, tag: str) -> dict[str, str]:
     pairs = (pair for block in element.all(tag) for pair in block.all("nvpair"))
     return {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
 

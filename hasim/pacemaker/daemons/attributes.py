@@ -246,11 +246,11 @@ def forget_host(stage: MutableCluster, node: str, host: str) -> None:
         daemon = stage.stacks[peer].attributes
         if daemon is None or peer == host:
             continue
-        kept = {name: _without(attribute, host) for name, attribute in daemon.attributes.items()}
+        kept = {name: _remove_host(attribute, host) for name, attribute in daemon.attributes.items()}
         update_stack(stage, peer, attributes=replace(daemon, attributes=kept))
 
 
-def _without(attribute: TransientAttribute, host: str) -> TransientAttribute:
+def _remove_host(attribute: TransientAttribute, host: str) -> TransientAttribute:
     if host not in attribute.values:
         return attribute
     return replace(attribute, values={owner: text for owner, text in attribute.values.items() if owner != host})

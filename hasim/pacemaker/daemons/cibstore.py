@@ -107,7 +107,12 @@ def update_configuration(stage: MutableCluster, node: str, cib: Cib, client: str
     wanted = cib.version
     number = wanted[1] if wanted[0] > admin or wanted[1] > epoch else epoch + 1
     versions = {"admin_epoch": str(max(admin, wanted[0])), "epoch": str(number), "num_updates": "0"}
-    noted = {"cib-last-written": _written(stage), "update-origin": node, "update-client": client, "update-user": user}
+    noted = {
+        "cib-last-written": _format_last_written(stage),
+        "update-origin": node,
+        "update-client": client,
+        "update-user": user,
+    }
     properties = cib.crm_config != old.crm_config
     store(stage, node, cib.with_root_attributes({**versions, **noted}))
     if old.status.children and not cib.status.children:
@@ -120,7 +125,7 @@ def _plain(cib: Cib) -> dict[str, str]:
     return {k: v for k, v in cib.root.attributes.items() if k not in ("epoch", "num_updates", "admin_epoch")}
 
 
-def _written(stage: MutableCluster) -> str:
+def _format_last_written(stage: MutableCluster) -> str:
     moment = to_local_time(stage.now, stage.timezone)
     return f"{moment:%a %b} {moment.day:2d} {moment:%H:%M:%S %Y}"
 

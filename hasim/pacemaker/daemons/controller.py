@@ -159,7 +159,7 @@ def add_nodes(stage: MutableCluster, node: str) -> None:
         store(stage, node, cib.with_section(section).with_root_attributes({"epoch": epoch, "num_updates": "0"}))
 
 
-def dc_deadtime(stage: MutableCluster, node: str) -> int:
+def get_dc_deadtime(stage: MutableCluster, node: str) -> int:
     """Return how long (ms) a controller waits for a DC before it starts an election."""
     return parse_duration(get_cluster_option(stage, node, "dc-deadtime", "20s")) or 20_000
 

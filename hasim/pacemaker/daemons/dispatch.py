@@ -81,7 +81,7 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
     if request.operation in MOVING:
         executor.cancel(stage, node, request.resource)
     known = request.resource in get_history(stage, node)
-    text = f"Requesting local execution of {_word(request)} operation for {request.resource} on {node}"
+    text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(stage, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
         _record_pending(stage, node, request)
@@ -94,7 +94,7 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         confirm(stage, dc, run.number, action.id, failed=True)
 
 
-def _word(request: OperationRequest) -> str:
+def _describe_operation(request: OperationRequest) -> str:
     return "probe" if request.operation == "monitor" and not request.interval else request.operation
 
 
@@ -256,14 +256,16 @@ def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationR
     after = f" after {request.timeout // 1000}s" if timed_out else ""
     reason = f" ({outcome.reason})" if outcome.reason else ""
     confirmed = "unconfirmed" if request.interval else "confirmed"
-    text = f"Result of {_word(request)} operation for {request.resource} on {node}: {summary}{after}{reason}"
+    text = (
+        f"Result of {_describe_operation(request)} operation for {request.resource} on {node}: {summary}{after}{reason}"
+    )
     end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
     end += "" if timed_out else f" rc={outcome.rc}"
     log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
     has_failed = is_failure(outcome)
     record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
     if outcome.status == COMPLETE or has_failed:
-        text = f"{_word(request)} of {request.resource} on {node}: {summary}"
+        text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"
         operation = request.resource, request.operation, request.interval
         stage.record(
             record_type(

@@ -20,8 +20,8 @@ from hasim.pacemaker.daemons.cibstore import (
 from hasim.pacemaker.daemons.controller import (
     add_nodes,
     announce_features,
-    dc_deadtime,
     find_dc,
+    get_dc_deadtime,
     is_dc,
     list_controllers,
     log,
@@ -55,7 +55,9 @@ def on_controller_ready(stage: MutableCluster, event: ScheduledEvent[events.Cont
     if dc:
         _integrate(stage, dc)
         return
-    number = stage.schedule(dc_deadtime(stage, node), events.DcDeadtimeExpired(get_controller(stage, node).pid), node)
+    number = stage.schedule(
+        get_dc_deadtime(stage, node), events.DcDeadtimeExpired(get_controller(stage, node).pid), node
+    )
     set_controller(stage, node, timer=number)
 
 
@@ -158,15 +160,15 @@ def _announce_dc(stage: MutableCluster, dc: str, takeover: bool) -> None:
     """Write the DC and whether there is quorum to the CIB's root, and set the DC's cluster properties."""
     quorum = "1" if get_corosync(stage, dc).quorate else "0"
     if takeover or get_controller(stage, dc).transitions == 0:
-        update_configuration(stage, dc, _with_properties(stage, dc), "crmd", "hacluster")
+        update_configuration(stage, dc, _add_dc_properties(stage, dc), "crmd", "hacluster")
     update_root(stage, dc, have_quorum=quorum, dc_uuid=get_node_id(stage, dc))
 
 
-def _with_properties(stage: MutableCluster, dc: str) -> Cib:
+def _add_dc_properties(stage: MutableCluster, dc: str) -> Cib:
     cib = get_cib(stage, dc)
     wanted = {
         "have-watchdog": "false" if stage.stacks[dc].sbd is None else "true",
-        "dc-version": _version(stage, dc),
+        "dc-version": _format_dc_version(stage, dc),
         "cluster-infrastructure": "corosync",
     }
     if get_controller(stage, dc).transitions == 0:  # a later transition does not check the name again
@@ -178,7 +180,7 @@ def _with_properties(stage: MutableCluster, dc: str) -> Cib:
     return cib if config is cib.crm_config else cib.with_section(config)
 
 
-def _version(stage: MutableCluster, dc: str) -> str:
+def _format_dc_version(stage: MutableCluster, dc: str) -> str:
     """Return the DC's version and build; in dialect 1.1 it includes the package's release."""
     build, release = BUILDS[stage.dialect], _PACKAGES.get(stage.dialect)
     return build if release is None else f"{stage.machines[dc].packages.get('pacemaker', release)}-{build}"
@@ -225,7 +227,9 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
 
     def edit(section: Element) -> Element:
         for node_id, name in ids.items():
-            values = {"uname": name} | _presence(stage, True) | {"join": "member", "expected": "member"}
+            values = (
+                {"uname": name} | _build_presence_attributes(stage, True) | {"join": "member", "expected": "member"}
+            )
             section = status_edits.put_state(section, node_id, values)
             if name in new:
                 history = get_controller(stage, name).history
@@ -237,7 +241,7 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
     update_status(stage, dc, edit)
 
 
-def _presence(stage: MutableCluster, present: bool) -> dict[str, str | None]:
+def _build_presence_attributes(stage: MutableCluster, present: bool) -> dict[str, str | None]:
     """Return the attributes of a node's state for membership and controller: words, or in dialect 3.0 times."""
     if stage.dialect.dates_membership:
         since = str(int(stage.now)) if present else "0"
@@ -248,7 +252,9 @@ def _presence(stage: MutableCluster, present: bool) -> dict[str, str | None]:
 
 def _mark_down(stage: MutableCluster, section: Element, node_id: str, unexpected: bool) -> Element:
     expected = {"expected": "down"} if unexpected else {}
-    section = status_edits.put_state(section, node_id, _presence(stage, False) | {"join": "down"} | expected)
+    section = status_edits.put_state(
+        section, node_id, _build_presence_attributes(stage, False) | {"join": "down"} | expected
+    )
     return status_edits.put_section(section, node_id, "transient_attributes", None)
 
 
@@ -313,13 +319,13 @@ def record_node_loss(
 
     The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
     """
-    node_id = _known_id(stage, dc, name)
+    node_id = _find_node_id(stage, dc, name)
     state = status_edits.find_node_state(get_cib(stage, dc).status, node_id) if stage.stacks[dc].cib else None
     if state is None:
         return
     was_up = state.get("join") == "member"
     _record_lost_counts(stage, state)
-    values = _presence(stage, False) | {"join": "down"} | ({"expected": "down"} if orderly else {})
+    values = _build_presence_attributes(stage, False) | {"join": "down"} | ({"expected": "down"} if orderly else {})
     if process_only:
         values["in_ccm"] = state.get("in_ccm") or "true"
 
@@ -341,7 +347,7 @@ def record_node_loss(
     abort(stage, dc, "Node failure", delay=AFTER_LOSS if was_up else 10)
 
 
-def _known_id(stage: MutableCluster, dc: str, name: str) -> str:
+def _find_node_id(stage: MutableCluster, dc: str, name: str) -> str:
     seen = get_corosync(stage, dc).seen.get(name)
     return str(seen.node_id) if seen else name
 

@@ -22,7 +22,7 @@ from hasim.pacemaker.daemon_state import (
     RecurringMonitor,
     update_stack,
 )
-from hasim.pacemaker.unsupported import agent_file
+from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import MutableCluster
 
 COMPLETE, CANCELLED, TIMED_OUT, MISSING = 0, 1, 2, 7
@@ -163,7 +163,7 @@ def _call_agent(stage: MutableCluster, node: str, flight: InFlightOperation) -> 
     request = flight.request
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     if agent is None:
-        return _missing(stage, request.type)
+        return _fail_missing_agent(stage, request.type)
     return agent.execute(AgentCall(stage, node, request, flight.phase, flight.begun))
 
 
@@ -180,7 +180,7 @@ def _repeat_imported_failure(stage: MutableCluster, node: str, request: Operatio
     return ActionResult(known.rc, known.reason, after, known.status)
 
 
-def _missing(stage: MutableCluster, name: str) -> ActionResult:
+def _fail_missing_agent(stage: MutableCluster, name: str) -> ActionResult:
     reason = f"{name}: No such file or directory" if stage.dialect.explains_missing_agents else ""
     return ActionResult(NOT_INSTALLED, reason, 1, MISSING)
 
@@ -196,10 +196,10 @@ def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperatio
     packaged = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
     if request.agent_class != "ocf" or not packaged:
         return None
-    path = agent_file(request.agent_class, request.provider, request.type) or ""
+    path = get_agent_path(request.agent_class, request.provider, request.type) or ""
     file = stage.machines[node].find_file(path)
     if file is None:
-        return _missing(stage, path if flight.repeat else request.type)
+        return _fail_missing_agent(stage, path if flight.repeat else request.type)
     if file.mode & 0o111:
         return None
     reason = "Child process was unable to execute file" if stage.dialect.explains_missing_agents else ""

@@ -27,11 +27,11 @@ def log_terminated(stage: MutableCluster, dc: str, run: ActiveTransition) -> Non
     limits += f"network-delay={parse_duration(attributes.get('network-delay', '60s'))}ms"
     log(stage, dc, "pcmk__log_graph", f"Graph {run.number} with {len(run.graph.actions)} actions: {limits}")
     for synapse in run.graph.synapses:
-        for line in _lines(synapse, run):
+        for line in _format_synapses(synapse, run):
             log(stage, dc, "log_synapse_action", line)
 
 
-def _lines(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
+def _format_synapses(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
     waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
     for action in synapse.actions:
         state = "Completed" if action.id in run.confirmed else "Pending"

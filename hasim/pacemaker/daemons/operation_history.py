@@ -53,13 +53,13 @@ def build_entry(
         "last-rc-change": str(stage.start + result.begun // 1000),
         "exec-time": "0" if repeat else str(result.exec_ms),
         "queue-time": "0",
-        **_migration(request),
+        **_get_migration_nodes(request),
         "op-digest": parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
     }
     if not stage.dialect.records_partial_digests and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
     if name != f"{request.resource}{LAST_FAILURE}":
-        attributes |= _restart_digest(stage, request) | _secure_digest(stage, request)
+        attributes |= _compute_restart_digest(stage, request) | _compute_secure_digest(stage, request)
     return Element("lrm_rsc_op", attributes)
 
 
@@ -75,7 +75,7 @@ def _normalize_request(result: OperationResult) -> OperationRequest:
     return replace(request, operation="start" if (result.status, result.rc) == (0, 0) else "monitor")
 
 
-def _migration(request: OperationRequest) -> dict[str, str]:
+def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
     """Return the source and target node, which the operations of a live migration have in their entries."""
     if request.operation not in ("migrate_to", "migrate_from"):
         return {}
@@ -83,7 +83,7 @@ def _migration(request: OperationRequest) -> dict[str, str]:
     return {name: request.meta.get(f"CRM_meta_{name}", "") for name in names}
 
 
-def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
+def _compute_restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """Return the parameters that need a restart and their digest, for agents that can reload."""
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
@@ -93,7 +93,7 @@ def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[st
     return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
 
 
-def _secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
+def _compute_secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of all others."""
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
@@ -131,13 +131,13 @@ def store_result(stage: MutableCluster, node: str, result: OperationResult, host
     if request.operation == "notify":
         return
     host = host or find_router_node(stage, node)
-    history = get_history(stage, node, host).get(request.resource) or _empty(request)
+    history = get_history(stage, node, host).get(request.resource) or _create_history(request)
     for name in list_entry_ids(stage.dialect, result):
         history = status_edits.put_operation(history, build_entry(stage, node, name, result, request.call, host))
     _store_history(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
 
 
-def _empty(request: OperationRequest) -> Element:
+def _create_history(request: OperationRequest) -> Element:
     names = {"id": request.resource, "type": request.type, "class": request.agent_class}
     return Element("lrm_resource", names | ({"provider": request.provider} if request.provider else {}))
 

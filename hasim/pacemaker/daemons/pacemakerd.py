@@ -87,7 +87,7 @@ def _fail_fast(stage: MutableCluster, node: str) -> bool:
     return is_true(answer)
 
 
-def _current(
+def _get_active_pacemakerd(
     stage: MutableCluster, event: ScheduledEvent[ProcessTimer | ProcessSignalled | events.RespawnDue]
 ) -> PacemakerdState | None:
     launcher = stage.stacks[event.node].launcher
@@ -97,7 +97,7 @@ def _current(
 @on(events.PacemakerdReady)
 def on_ready(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdReady]) -> None:
     """Connect to Corosync and start the missing daemons; without Corosync, pacemakerd exits."""
-    launcher = _current(stage, event)
+    launcher = _get_active_pacemakerd(stage, event)
     if launcher is None or launcher.stopping:
         return
     corosync = stage.stacks[event.node].corosync
@@ -112,10 +112,10 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdReady
         if role not in launcher.children:
             launch(stage, event.node, role)
     if "attrd" in launcher.children or "controld" in launcher.children:
-        _adopted(stage, event.node, launcher.children)
+        _log_adoption(stage, event.node, launcher.children)
 
 
-def _adopted(stage: MutableCluster, node: str, children: Mapping[str, int]) -> None:
+def _log_adoption(stage: MutableCluster, node: str, children: Mapping[str, int]) -> None:
     for role, pid in children.items():
         name = daemon_name(stage.dialect, role)
         log(stage, node, f"Tracking existing {name} process (pid={pid})", function="find_and_track_existing_processes")
@@ -151,7 +151,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
         _record_kill(stage, event)
         return
     role = get_daemon_role(stage.dialect, event.data.name)
-    if not role or _pid_in_use(stage, node, role, pid):
+    if not role or _is_replaced(stage, node, role, pid):
         return
     watched = launcher is not None and launcher.children.get(role) == pid
     if launcher is not None and watched:
@@ -163,7 +163,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
         _handle_child_exit(stage, node, role, event)
 
 
-def _pid_in_use(stage: MutableCluster, node: str, role: str, pid: int) -> bool:
+def _is_replaced(stage: MutableCluster, node: str, role: str, pid: int) -> bool:
     """Return whether the role's present state belongs to another process than the one that has ended."""
     stack = stage.stacks[node]
     owner = {"execd": stack.executor, "attrd": stack.attributes, "controld": stack.controller}.get(role)
@@ -305,7 +305,7 @@ def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.Watc
 @on(events.RespawnDue)
 def respawn(stage: MutableCluster, event: ScheduledEvent[events.RespawnDue]) -> None:
     """Start a daemon again that has ended unexpectedly."""
-    launcher = _current(stage, event)
+    launcher = _get_active_pacemakerd(stage, event)
     if launcher and event.data.role not in launcher.children and not launcher.stopping:
         launch(stage, event.node, event.data.role)
 
@@ -322,7 +322,7 @@ def on_corosync_ready(stage: MutableCluster, event: ScheduledEvent[ProcessReady]
 @on(ProcessSignalled)
 def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
     """Shut Pacemaker down on SIGTERM or SIGINT: the controller first, then the other daemons."""
-    launcher = _current(stage, event)
+    launcher = _get_active_pacemakerd(stage, event)
     if event.data.name != "pacemakerd" or event.data.signal not in (2, 15) or launcher is None:
         return
     if launcher.stopping:
@@ -338,7 +338,7 @@ def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) ->
 @on(events.PacemakerdStopDue)
 def stop(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdStopDue]) -> None:
     """Stop the remaining daemons in reverse order after the controller has gone, then end pacemakerd."""
-    launcher = _current(stage, event)
+    launcher = _get_active_pacemakerd(stage, event)
     if launcher is None:
         return
     for role in reversed(ROLES):

@@ -40,12 +40,12 @@ def log_decision(stage: MutableCluster, dc: str, decision: Decision, end: str) -
         _write(stage, dc, "pcmk__threshold_reached", text, "warning")
     for text in _format_multiple_active(cluster):
         _write(stage, dc, "pcmk__primitive_create_actions", text, "error")
-    for line in summary_lines(decision.summary, _columns(stage, dc, decision)):
+    for line in summary_lines(decision.summary, _update_column_widths(stage, dc, decision)):
         _write(stage, dc, "log_list_item", f"Actions: {line}")
     _write(stage, dc, "pcmk__log_transition_summary", end)
 
 
-def _columns(stage: MutableCluster, dc: str, decision: Decision) -> tuple[int, int]:
+def _update_column_widths(stage: MutableCluster, dc: str, decision: Decision) -> tuple[int, int]:
     """Return the widths of the columns; a running scheduler only ever makes them wider."""
     launcher, pid = stage.stacks[dc].launcher, get_child_pid(stage, dc, "schedulerd")
     known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)

@@ -85,7 +85,7 @@ def drop_operations(history: Element, ids: frozenset[str]) -> Element:
     return replace(history, children=tuple(element for element in history.children if element.id not in ids))
 
 
-def attribute_id(node_id: str, name: str) -> str:
+def make_attribute_id(node_id: str, name: str) -> str:
     """Return the id of a transient attribute's nvpair; characters that are not allowed in XML ids become dots."""
     safe = "".join(c if c.isalnum() or c in "-_." else "." for c in name)
     return f"status-{node_id}-{safe}"
@@ -106,7 +106,9 @@ def put_attribute(status: Element, node_id: str, name: str, value: str | None) -
     if (old.get("value") if old is not None else None) == value:
         return status
     new = (
-        None if value is None else Element("nvpair", {"id": attribute_id(node_id, name), "name": name, "value": value})
+        None
+        if value is None
+        else Element("nvpair", {"id": make_attribute_id(node_id, name), "name": name, "value": value})
     )
     changed = _replace_child(section, section.first("instance_attributes"), _replace_child(pairs, old, new))
     return put_section(status, node_id, "transient_attributes", changed)

@@ -65,12 +65,12 @@ def _list_attempts(
     stage: MutableCluster, operation: FenceOperation, name: str, action: str
 ) -> tuple[FenceAttempt, ...]:
     """Return the nodes that can use a device; those on which the device is started come first."""
-    peers = [peer for peer in list_executioners(stage, operation) if _usable(stage, peer, name, operation.target)]
+    peers = [peer for peer in list_executioners(stage, operation) if _is_usable(stage, peer, name, operation.target)]
     ranked = sorted(peers, key=lambda peer: not _is_monitored(stage, peer, name))
     return tuple(FenceAttempt(peer, name, action) for peer in ranked)
 
 
-def _usable(stage: MutableCluster, peer: str, name: str, target: str) -> bool:
+def _is_usable(stage: MutableCluster, peer: str, name: str, target: str) -> bool:
     device: FenceDevice | None = find_device(stage, peer, name)
     return device is not None and can_fence(stage, peer, device, target)
 
@@ -119,10 +119,10 @@ def _matches_pattern(stage: MutableCluster, node: str, level: Element, target: s
 
 def _matches_attribute(stage: MutableCluster, node: str, level: Element, target: str) -> bool:
     name, value = level.get("target-attribute"), level.get("target-value")
-    return name is not None and value is not None and _attribute(stage, node, target, name) == value
+    return name is not None and value is not None and _get_node_attribute(stage, node, target, name) == value
 
 
-def _attribute(stage: MutableCluster, node: str, target: str, name: str) -> str | None:
+def _get_node_attribute(stage: MutableCluster, node: str, target: str, name: str) -> str | None:
     """Return the value of a node's permanent attribute."""
     cib = stage.stacks[node].cib
     entry = next((element for element in cib.nodes.children if element.get("uname") == target), None) if cib else None

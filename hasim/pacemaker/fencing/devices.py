@@ -93,7 +93,7 @@ class FenceDevice:
 
         The random part is calculated from ``seed``, so that the same world always has the same delay.
         """
-        base = _delay(self.parameters.get("pcmk_delay_base", ""), target)
+        base = _parse_delay_base(self.parameters.get("pcmk_delay_base", ""), target)
         most = parse_duration(self.parameters.get("pcmk_delay_max")) or 0
         if most <= base:
             return base
@@ -115,7 +115,7 @@ def parse_host_map(text: str) -> dict[str, str]:
     return ports
 
 
-def _delay(text: str, target: str) -> int:
+def _parse_delay_base(text: str, target: str) -> int:
     """The value of pcmk_delay_base for a target in ms: one duration for all, or a map from targets to durations."""
     if ":" in text:
         text = parse_host_map(text).get(target, "")

@@ -30,7 +30,7 @@ def get_bmc_address(address: str) -> str:
     return f"{network}.{int(number) - BMC_OFFSET}"
 
 
-def hardware_hosts(addresses: Iterable[str]) -> frozenset[str]:
+def list_hardware_hosts(addresses: Iterable[str]) -> frozenset[str]:
     """Return the addresses of all hardware that can fence the servers at these addresses."""
     return frozenset({POWER_SWITCH, HYPERVISOR, *(get_bmc_address(address) for address in addresses)})
 

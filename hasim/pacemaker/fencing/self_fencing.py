@@ -10,7 +10,7 @@ from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
 from hasim.pacemaker.fencing.devices import list_configured_devices
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase, list_fencers, store_operation
-from hasim.pacemaker.sbd.watchdog_checks import watchdog_timeout
+from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.pacemaker.world import MutableCluster
 
 AGENT = "fence_watchdog"
@@ -25,7 +25,7 @@ def can_self_fence(stage: MutableCluster, node: str, target: str) -> bool:
 
     A configured device ``watchdog`` limits that to the nodes in its pcmk_host_list.
     """
-    if not watchdog_timeout(stage, node):
+    if not get_watchdog_timeout(stage, node):
         return False
     limits = [device.hosts for device in list_configured_devices(stage, node) if device.type == AGENT]
     return all(target in hosts for hosts in limits if hosts)
@@ -36,7 +36,7 @@ def wait_for_reset(stage: MutableCluster, operation: FenceOperation) -> str:
     owner, target = operation.owner, operation.target
     if target in list_fencers(stage, owner):
         stage.schedule(PANIC, events.SelfFenceDue(stage.machines[target].booted), target)
-    wait = watchdog_timeout(stage, owner)
+    wait = get_watchdog_timeout(stage, owner)
     waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
     store_operation(stage, owner, waiting)
     stage.schedule(wait, events.WatchdogFencingAssumed(operation.id), owner)

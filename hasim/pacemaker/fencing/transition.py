@@ -42,22 +42,22 @@ def fence(stage: MutableCluster, event: ScheduledEvent[events.FenceActionDispatc
         confirm(stage, dc, number, action.id, failed=True)
         abort(stage, dc, "Stonith failed")
         return
-    wanted = _wanted(action)
+    wanted = _get_fence_action(action)
     timeout = parse_duration(get_cluster_option(stage, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT
     text = f"Requesting fencing ({wanted}) of node {action.node}"
     log(stage, dc, "controld_execute_fence_action", f"{text} | action={action.id} timeout={timeout}")
     client = f"{daemon_name(stage.dialect, 'controld')}.{get_controller(stage, dc).pid}"
-    operation = request(stage, dc, action.node, wanted, client, timeout=timeout, delay=_delay(action))
+    operation = request(stage, dc, action.node, wanted, client, timeout=timeout, delay=_get_priority_delay(action))
     waiting = {**get_controller(stage, dc).fencing, operation.id: (number, action.id)}
     set_controller(stage, dc, fencing=waiting)
 
 
-def _wanted(action: GraphAction) -> str:
+def _get_fence_action(action: GraphAction) -> str:
     wanted = action.attributes.get("CRM_meta_stonith_action", "reboot")
     return "off" if wanted == "poweroff" else wanted
 
 
-def _delay(action: GraphAction) -> int:
+def _get_priority_delay(action: GraphAction) -> int:
     """Return the delay in ms that the scheduler calculated from priority-fencing-delay for this target."""
     text = action.attributes.get("CRM_meta_priority-fencing-delay") or action.attributes.get(
         "CRM_meta_priority_fencing_delay", ""
@@ -175,7 +175,7 @@ def mark_node_down(stage: MutableCluster, dc: str, target: str) -> None:
         return
     if fenced_remote(stage, dc, target):
         return
-    node_id = _node_id(stage, dc, target)
+    node_id = _find_node_id(stage, dc, target)
     if not node_id:
         return
     gone: dict[str, str | None] = {"uname": target, "crm-debug-origin": "send_stonith_update"}
@@ -191,7 +191,7 @@ def mark_node_down(stage: MutableCluster, dc: str, target: str) -> None:
     update_status(stage, dc, edit)
 
 
-def _node_id(stage: MutableCluster, dc: str, target: str) -> str:
+def _find_node_id(stage: MutableCluster, dc: str, target: str) -> str:
     """Return the id of a node in the configuration; "" if the cluster does not know the node."""
     nodes = get_cib(stage, dc).nodes.children
     return next((element.id for element in nodes if element.get("uname") == target), "")

@@ -84,7 +84,7 @@ def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
 
     This does not happen if the remote end closed the connection, because the node is then usually back soon.
     """
-    pending = list(_recurring(stage, host, node))
+    pending = list(_list_healthy_monitors(stage, host, node))
     close(stage, host, node)
     for request, begun in pending:
         outcome = OperationResult(request, 1, NOT_CONNECTED, DROPPED, begun, 0, repeat=True)
@@ -96,7 +96,7 @@ def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
         stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
 
 
-def _recurring(stage: MutableCluster, host: str, node: str) -> Iterator[tuple[OperationRequest, int]]:
+def _list_healthy_monitors(stage: MutableCluster, host: str, node: str) -> Iterator[tuple[OperationRequest, int]]:
     """Return the recurring operations that the CIB shows as healthy on a node, with the times (ms) of their results."""
     for resource, history in get_history(stage, node, host).items():
         calls = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}

@@ -71,11 +71,11 @@ def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] 
     """Return the process that runs a machine, and its host; None if the machine is no guest or does not run."""
     host = stage.network.carriers.get(name, "")
     processes = stage.machines[host].processes.by_pid.values() if host in stage.machines else ()
-    matches = (process for process in processes if (spec := _inside(process)) and spec.name == name)
+    matches = (process for process in processes if (spec := _get_guest_spec(process)) and spec.name == name)
     return next(((host, process) for process in matches), None)
 
 
-def _inside(process: Process) -> GuestSpec | None:
+def _get_guest_spec(process: Process) -> GuestSpec | None:
     spec = process.data.get(INSIDE)
     return spec if isinstance(spec, GuestSpec) else None
 
@@ -87,7 +87,7 @@ def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> No
     If two hosts start the same machine, as in a split cluster, its second copy is the one that is seen from then on.
     """
     process = stage.machines[event.node].find_process(event.data.pid)
-    inside = _inside(process) if process is not None else None
+    inside = _get_guest_spec(process) if process is not None else None
     if process is None or inside is None:
         return
     known = stage.machines.get(inside.name)
@@ -121,8 +121,8 @@ def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
     machine = machine.with_file("/etc/hostname", f"{inside.name}\n", now=stage.now)
     if inside.port:
         machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=stage.now)
-    address = _address(stage, host, inside)
-    stage.machines[inside.name] = replace(machine, interfaces=_interfaces(machine, address), booted=0)
+    address = _choose_address(stage, host, inside)
+    stage.machines[inside.name] = replace(machine, interfaces=_build_interfaces(machine, address), booted=0)
     stage.stacks.setdefault(inside.name, NodeStack())
     stage.network = replace(stage.network, addresses={**stage.network.addresses, inside.name: address})
     if lookup_hosts_file(stage, host, inside.name) is None and not inside.container:
@@ -130,7 +130,7 @@ def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
             stage.machines[name] = other.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=stage.now)
 
 
-def _interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
+def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
     """Return the loopback and one network card, which is called like that of the host."""
     loopback, card = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
@@ -139,7 +139,7 @@ def _interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
     return loopback, NetworkInterface(card.name, mac, (own,))
 
 
-def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
+def _choose_address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
     """Return the guest's address: the configured one, the one in /etc/hosts, or the next free one."""
     if is_address(inside.address):
         return inside.address
@@ -155,7 +155,7 @@ def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
 @on(ProcessEnded)
 def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Switch a machine off with the process that ran it, unless another host has taken it over."""
-    inside = _inside(event.data.process)
+    inside = _get_guest_spec(event.data.process)
     if inside is not None and stage.network.carriers.get(inside.name) == event.node:
         if stage.machines[inside.name].power is not PowerState.OFF:
             syslog(stage, event.node, "kernel", f"{inside.name} is off")

@@ -102,7 +102,7 @@ def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsD
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
         return
-    name = slot_name(node, sbd.settings)
+    name = get_slot_name(node, sbd.settings)
     disks = {
         path: disk for path in sbd.settings.devices if (disk := find_usable_disk(stage, node, sbd, path)) is not None
     }
@@ -117,7 +117,7 @@ def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsD
     set_sbd(stage, node, look=number, fed=stage.time + pause)
 
 
-def slot_name(node: str, settings: SbdSettings) -> str:
+def get_slot_name(node: str, settings: SbdSettings) -> str:
     """Return the name under which a node has its slot."""
     return settings.name or node
 

@@ -36,10 +36,10 @@ def check_pacemaker(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[H
     seen = read_cib_status(stack.cib, int(stage.now), stage.timezone)
     if seen.dc is None:
         return HealthStatus.SILENT, False
-    return _of_view(stage, node, sbd, seen), seen.quorate
+    return _assess_status(stage, node, sbd, seen), seen.quorate
 
 
-def _of_view(stage: MutableCluster, node: str, sbd: SbdDaemon, seen: ClusterStatus) -> HealthStatus:
+def _assess_status(stage: MutableCluster, node: str, sbd: SbdDaemon, seen: ClusterStatus) -> HealthStatus:
     state = seen.nodes.get(node, "offline")
     if state == "pending":
         return HealthStatus.SILENT

@@ -13,7 +13,7 @@ from hasim.linux.process import finish, spawn
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.records import PanicRecord, WatchdogRecord
-from hasim.pacemaker.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, log, set_sbd, slot_name
+from hasim.pacemaker.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, get_slot_name, log, set_sbd
 from hasim.pacemaker.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, MessageSlot, write
 from hasim.pacemaker.sbd.health import (
     CLUSTER,
@@ -56,10 +56,10 @@ def poll(stage: MutableCluster, event: ScheduledEvent[events.SbdPollDue]) -> Non
     if PACEMAKER in fresh and CLUSTER in fresh:
         set_sbd(stage, node, appeared=True)
     if feeding:
-        _feed(stage, node, sbd, bool(sbd.settings.devices) and not _reads_enough(sbd, fresh))
+        _feed(stage, node, sbd, bool(sbd.settings.devices) and not _has_enough_disks(sbd, fresh))
     elif sbd.armed and not sbd.reset:
         log(stage, node, f"Latency: No liveness for {PERIOD // 1000}s (healthy servants: {len(fresh)})", "warning")
-        _stop_feeding(stage, node, sbd, _reason(stage, node, sbd, fresh))
+        _stop_feeding(stage, node, sbd, _find_reset_reason(stage, node, sbd, fresh))
     _start_watchers(stage, node, sbd)
     _sleep(stage, node, all(report is HealthStatus.GOOD or name not in fresh for name, report in reports.items()))
 
@@ -99,11 +99,11 @@ def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
     """
     cluster = fresh & {PACEMAKER, CLUSTER}
     if sbd.settings.devices:
-        return _reads_enough(sbd, fresh) or len(cluster) == 2
+        return _has_enough_disks(sbd, fresh) or len(cluster) == 2
     return len(cluster) == 2 or (not sbd.appeared and (bool(cluster) or not sbd.armed))
 
 
-def _reads_enough(sbd: SbdDaemon, fresh: set[str]) -> bool:
+def _has_enough_disks(sbd: SbdDaemon, fresh: set[str]) -> bool:
     disks = sbd.settings.devices
     good = sum(path in fresh for path in disks)
     return good > len(disks) // 2 if len(disks) > 2 else good > 0
@@ -130,7 +130,7 @@ def _stop_feeding(stage: MutableCluster, node: str, sbd: SbdDaemon, why: str) ->
     set_sbd(stage, node, reset=stage.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
 
 
-def _reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
+def _find_reset_reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
     corosync = stage.stacks[node].corosync
     if sbd.settings.devices:
         return "disks"
@@ -160,11 +160,11 @@ def _process_messages(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
     """Read the node's slot on each disk; return whether a message has ended sbd or the machine."""
     for path in sbd.settings.devices if sbd.armed else ():
         disk = find_usable_disk(stage, node, sbd, path)
-        slot = disk.slot(slot_name(node, sbd.settings)) if disk else None
+        slot = disk.slot(get_slot_name(node, sbd.settings)) if disk else None
         if disk is None or (slot is not None and slot.message == CLEAR):
             continue
         if slot is None:  # somebody has initialised the disk anew
-            write(stage, node, path, disk.with_slot(MessageSlot(slot_name(node, sbd.settings))))
+            write(stage, node, path, disk.with_slot(MessageSlot(get_slot_name(node, sbd.settings))))
             continue
         log(stage, node, f"Received command {slot.message} from {slot.sender} on disk {path}", "notice", path)
         if slot.message == TEST:
@@ -173,12 +173,12 @@ def _process_messages(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
             finish(stage, node, sbd.pid, 0)
             return True
         elif slot.message in FENCING:
-            _die(stage, node, path, slot)
+            _self_fence(stage, node, path, slot)
             return True
     return False
 
 
-def _die(stage: MutableCluster, node: str, path: str, slot: MessageSlot) -> None:
+def _self_fence(stage: MutableCluster, node: str, path: str, slot: MessageSlot) -> None:
     text = translate("event.panic.message", "en", node=node, message=slot.message, sender=slot.sender, disk=path)
     stage.record(PanicRecord(stage.time, node, text, message=slot.message, sender=slot.sender, disk=path))
     if slot.message == OFF:
@@ -199,7 +199,7 @@ def _start_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> None:
         disk = find_usable_disk(stage, node, sbd, watcher) if watcher in sbd.settings.devices else None
         wanted = f"sbd: watcher: {title}"
         if disk is not None:
-            own = slot_name(node, sbd.settings).lower()
+            own = get_slot_name(node, sbd.settings).lower()
             number = next((place for place, slot in enumerate(disk.slots) if slot.node.lower() == own), 0)
             wanted += f" - slot: {number} - uuid: {disk.uuid}"
         if not any(command.startswith(f"sbd: watcher: {title}") for command in running):

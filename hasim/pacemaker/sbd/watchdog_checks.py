@@ -23,37 +23,37 @@ OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
 """The cluster property, by its old name and that of Pacemaker 3."""
 
 
-def configured_timeout(cib: Cib) -> str:
+def read_configured_timeout(cib: Cib) -> str:
     """Return the value of stonith-watchdog-timeout in a CIB; "" if it is not set."""
     pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
 
 
-def watchdog_timeout(stage: MutableCluster, node: str) -> int:
+def get_watchdog_timeout(stage: MutableCluster, node: str) -> int:
     """Ms after which this node assumes that a lost node has reset itself; 0 if it never assumes that.
 
     A negative value stands for twice the SBD_WATCHDOG_TIMEOUT of this node.
     """
     cib = stage.stacks[node].cib
-    text = configured_timeout(cib).strip() if cib is not None else ""
-    return 2 * _own_timeout(stage, node) if text.startswith("-") else parse_duration(text)
+    text = read_configured_timeout(cib).strip() if cib is not None else ""
+    return 2 * _read_sbd_timeout(stage, node) if text.startswith("-") else parse_duration(text)
 
 
-def _own_timeout(stage: MutableCluster, node: str) -> int:
+def _read_sbd_timeout(stage: MutableCluster, node: str) -> int:
     """SBD_WATCHDOG_TIMEOUT of a node in ms; 0 if it is not set."""
     return parse_duration(read_sysconfig(stage.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
 
 
 def find_watchdog_problem(stage: MutableCluster, node: str) -> str:
     """Why Pacemaker must not run here with the configured stonith-watchdog-timeout, in its own words; "" if it may."""
-    timeout = watchdog_timeout(stage, node)
+    timeout = get_watchdog_timeout(stage, node)
     cib = stage.stacks[node].cib
     if not timeout or cib is None:
         return ""
-    value = configured_timeout(cib)
+    value = read_configured_timeout(cib)
     if stage.stacks[node].sbd is None:
         return f"stonith-watchdog-timeout configured ({value}) but SBD not active"
-    own = _own_timeout(stage, node)
+    own = _read_sbd_timeout(stage, node)
     return f"stonith-watchdog-timeout ({value}) too short (must be >{own}ms)" if timeout < own else ""
 
 

@@ -123,7 +123,7 @@ class _Injector:
             self.cib = self.cib.with_root_attributes({"have-quorum": injections.quorum})
         if injections.watchdog:
             self.deeds.append(InjectedChange("watchdog", injections.watchdog))
-            self.cib = _with_property(self.cib, "have-watchdog", injections.watchdog)
+            self.cib = _set_property(self.cib, "have-watchdog", injections.watchdog)
         for name in injections.node_up:
             self.deeds.append(InjectedChange("node", name, "Online"))
             self._make_node(name)
@@ -168,7 +168,7 @@ class _Injector:
         self.deeds.append(InjectedChange("operation", text))
         spec = OperationSpec.parse(text)
         if spec is None:
-            fields = _fields(text)
+            fields = _count_fields(text)
             short = f"Invalid operation spec: {text}.  Only found {fields} fields"
             self.problems.append(short if fields < _ALL_FIELDS else "Invalid resource name: (null)")
             return
@@ -195,7 +195,7 @@ class _Injector:
 _ALL_FIELDS = 3
 
 
-def _fields(text: str) -> int:
+def _count_fields(text: str) -> int:
     """Return how many fields of an operation's specification could be read: key, node and number."""
     key, _, rest = text.partition("@")
     node, _, number = rest.partition("=")
@@ -204,7 +204,7 @@ def _fields(text: str) -> int:
     return 3 if re.match(r"\s*[+-]?\d", number) else 2
 
 
-def _with_property(cib: Cib, name: str, value: str) -> Cib:
+def _set_property(cib: Cib, name: str, value: str) -> Cib:
     """Return the CIB with a cluster option set."""
     sets = cib.crm_config.all("cluster_property_set")
     target = next((nvset for nvset in sets if nvset.id == BOOTSTRAP), sets[0] if sets else None)

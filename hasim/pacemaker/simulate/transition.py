@@ -186,11 +186,11 @@ def record_result(
     `exit_reason` is recorded if the result is not the expected one. Without `with_digest`, an entry that is overwritten
     keeps its digest.
     """
-    ids = _entry_ids(action, name, rc)
+    ids = _list_entry_ids(action, name, rc)
     call = entry.last_call() + 1
     if action.operation == "notify":
         rc = 0
-    values = _result(action, name, rc, call, now, feature_set)
+    values = _build_result(action, name, rc, call, now, feature_set)
     if rc != action.target_rc:
         values["exit-reason"] = exit_reason
     if with_digest:
@@ -199,7 +199,7 @@ def record_result(
         entry.put(Element("lrm_rsc_op", {"id": id, **values}))
 
 
-def _entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
+def _list_entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
     if action.operation == "notify":
         meta = action.attributes
         key = f"{name}_{meta.get('CRM_meta_notify_type', '')}_notify_{meta.get('CRM_meta_notify_operation', '')}_0"
@@ -214,11 +214,11 @@ def _entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
     return (f"{name}_last_0",)
 
 
-def _result(action: GraphAction, name: str, rc: int, call: int, now: int, feature_set: str) -> dict[str, str]:
+def _build_result(action: GraphAction, name: str, rc: int, call: int, now: int, feature_set: str) -> dict[str, str]:
     task = "start" if action.operation == "reload-agent" else action.operation
     interval = action.interval_ms
     if task == "notify":
-        key = _entry_ids(action, name, 0)[0]
+        key = _list_entry_ids(action, name, 0)[0]
     else:
         key = f"{name}_{task}_{interval}"
     transition_key = f"{call}:-1:{action.target_rc}:{FAKE_UUID}"

@@ -7,7 +7,7 @@ from hasim.linux.mount_table import with_device
 from hasim.linux.network import Network
 from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
 from hasim.pacemaker.daemon_state import NodeStack
-from hasim.pacemaker.fencing.hardware import hardware_hosts
+from hasim.pacemaker.fencing.hardware import list_hardware_hosts
 from hasim.pacemaker.sbd.disk import STORAGES, create_shared_disks
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.options import GATEWAY, QNETD_ADDRESS, ScenarioOptions, register_scenario
@@ -31,7 +31,7 @@ def build_machines(plan: ScenarioOptions) -> dict[str, Machine]:
 def build_world(plan: ScenarioOptions, built: dict[str, Machine], time: int = 0) -> World:
     """A world with these machines switched on; ``time`` is in ms since the session's start."""
     second = Network(dict(plan.second_addresses), interface=SECOND_INTERFACE) if plan.second_addresses else None
-    hosts = hardware_hosts(plan.addresses.values()) | {GATEWAY, QNETD_ADDRESS, *STORAGES.values()}
+    hosts = list_hardware_hosts(plan.addresses.values()) | {GATEWAY, QNETD_ADDRESS, *STORAGES.values()}
     return World(
         start=plan.start,
         timezone=plan.timezone,

@@ -21,7 +21,7 @@ from hasim.linux.reachability import is_address
 from hasim.linux.services.systemd import reload_unit_files
 from hasim.linux.services.unitfile import VENDOR, normalize_unit_name
 from hasim.pacemaker.daemon_state import NodeStack
-from hasim.pacemaker.unsupported import agent_file
+from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.session.scenarios.options import ScenarioOptions, register_scenario
@@ -77,7 +77,7 @@ def _meet_requirements(machine: Machine, needs: HostRequirements, taken: set[str
     machine = _install_agents(machine, needs, now)
     for agent in sorted(needs.stub_agents):
         named = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
-        path = agent_file("ocf", named[1], named[2]) if named is not None else None
+        path = get_agent_path("ocf", named[1], named[2]) if named is not None else None
         if path is not None and machine.find_file(path) is None:
             machine = machine.with_file(path, AGENT_TEXT, now=now, mode=0o755)
     for name in needs.list_service_names("systemd", "service"):
@@ -116,7 +116,9 @@ def _set_remote_port(stack: NodeStack, port: str) -> NodeStack:
 
 def _install_agents(machine: Machine, needs: HostRequirements, now: float) -> Machine:
     """Install the packages with those agents that the cluster software does not include, such as DRBD's."""
-    files = {agent_file(*(one.get(name) or "" for name in ("class", "provider", "type"))) for one in needs.primitives}
+    files = {
+        get_agent_path(*(one.get(name) or "" for name in ("class", "provider", "type"))) for one in needs.primitives
+    }
     missing = {path for path in files if path and machine.find_file(path) is None}
     wanted = [package.name for package in get_catalog(machine.dialect) if missing.intersection(package.programs)]
     return install(machine, sorted(set(wanted)), now) if wanted else machine

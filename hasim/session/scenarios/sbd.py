@@ -13,7 +13,7 @@ from hasim.linux.services.unitfile import list_enablement_links, read_unit
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
-from hasim.pacemaker.sbd.watchdog_checks import configured_timeout
+from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
 
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
@@ -45,7 +45,7 @@ def infer_sbd_setup(cib: Cib) -> SbdSetup | None:
     named = dict.fromkeys(path for one in devices for path in _list_disk_paths(one) if path.startswith("/"))
     if devices:
         return SbdSetup(tuple(named)[: len(STORAGES)] or (DEFAULT_DISK,))
-    timeout = configured_timeout(cib)
+    timeout = read_configured_timeout(cib)
     if timeout.startswith("-"):
         return SbdSetup()
     seconds = parse_duration(timeout) // 1000

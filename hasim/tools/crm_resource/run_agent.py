@@ -17,7 +17,7 @@ from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.operations import operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.pacemaker.unsupported import agent_file
+from hasim.pacemaker.unsupported import get_agent_path
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.crm_resource.parameter_overrides import parse_overrides
 from hasim.tools.crm_resource.query import list_locations
@@ -134,7 +134,7 @@ def _parse_timeout(run: Invocation) -> int:
 
 
 def _is_installed(machine: Machine, standard: str, provider: str, type_: str) -> bool:
-    path = agent_file(standard, provider, type_)
+    path = get_agent_path(standard, provider, type_)
     return path is not None and machine.find_file(path) is not None
 
 

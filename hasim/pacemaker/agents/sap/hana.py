@@ -32,7 +32,7 @@ CUT_OFF = "-INFINITY"
 """The promotion score of a secondary that does not get its primary's data."""
 
 
-def mode_path(system: str) -> str:
+def get_mode_path(system: str) -> str:
     """Return the file with the mode of a node's database."""
     return f"/usr/sap/{system}/SYS/global/hdb/mode"
 
@@ -46,7 +46,7 @@ class HanaAgent(ResourceAgent):
 
     def _mode(self, call: AgentCall, node: str = "") -> str:
         """Return the mode of a node's database; before anything has happened, the first node is the primary."""
-        path, node = mode_path(call.parameters.get("SID", "")), node or call.node
+        path, node = get_mode_path(call.parameters.get("SID", "")), node or call.node
         files = call.stage.machines[node].files
         if files.is_file(path):
             return files.read(path).strip()
@@ -143,7 +143,7 @@ class SapHana(HanaAgent):
 
     def _is_in_sync(self, call: AgentCall) -> bool:
         """Return whether the secondary has all data: it replicates now, or did until its primary was lost."""
-        cut = f"{mode_path(call.parameters['SID'])}.behind"
+        cut = f"{get_mode_path(call.parameters['SID'])}.behind"
         primary = self._find_primary(call)
         machine = call.machine
         if primary and machine.find_file(cut) is not None:
@@ -167,7 +167,7 @@ class SapHana(HanaAgent):
         return ActionResult(PROMOTED if self.is_promoted(call.machine, call.parameters) else OK, after=QUICK)
 
     def _set_mode(self, call: AgentCall, mode: str) -> None:
-        path = mode_path(call.parameters["SID"])
+        path = get_mode_path(call.parameters["SID"])
         call.set_machine(call.machine.with_file(path, f"{mode}\n", now=call.stage.now))
 
     def start(self, call: AgentCall) -> ActionOutcome:
