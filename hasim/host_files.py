@@ -1,4 +1,4 @@
-"""Access to real files on the learner's machine; only this module and the lab's launcher read and write them."""
+"""Access to the real file system of the computer that runs hasim."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ MAX_BYTES = 64 * 1024 * 1024
 
 
 def read_text(path: str, *, cut: bool = False) -> str:
-    """Return the text of a real file of at most 64 MiB; raises OSError with a clear reason otherwise.
+    """Read a text file of at most 64 MiB, or raise OSError.
 
-    With `cut`, an incomplete character at the end is dropped: the process that wrote the file may have been killed.
+    With `cut`, drop an incomplete final character, which an interrupted write can leave.
     """
     try:
         text, _ = codecs.utf_8_decode(read_bytes(path), "strict", not cut)
@@ -27,7 +27,7 @@ def read_text(path: str, *, cut: bool = False) -> str:
 
 
 def read_bytes(path: str) -> bytes:
-    """Return the content of a real file of at most 64 MiB, decompressed if necessary; raises OSError otherwise."""
+    """Read a file of at most 64 MiB, decompressing it if necessary, or raise OSError."""
     file = Path(path)
     too_large = OSError(errno.EFBIG, f"larger than {MAX_BYTES // 2**20} MiB", path)
     if file.is_file() and file.stat().st_size > MAX_BYTES:
@@ -46,9 +46,9 @@ def write_text(path: str, text: str, *, like: str = "") -> None:
 
 
 def write_bytes(path: str, data: bytes, *, like: str = "") -> None:
-    """Write a real file so that a crash leaves either the old or the new content, never half of one.
+    """Write a file atomically.
 
-    An existing file keeps its mode. With `like`, nobody gets a permission that they do not have for that file.
+    An existing file keeps its mode. With `like`, the permissions are limited to those of that file.
     """
     target = Path(path)
     unfinished = target.with_name(f".{target.name}.{os.getpid()}.new")
@@ -66,9 +66,9 @@ def write_bytes(path: str, data: bytes, *, like: str = "") -> None:
 
 
 def append_text(path: str, text: str) -> None:
-    """Append to a real file in one write: if the process is killed, all of the text or a beginning of it is there.
+    """Append to a file in a single write, so that an interruption leaves a prefix of the text.
 
-    The file is not synced: what was written survives the end of the process, but perhaps not a power failure.
+    The file is not synced: the data survives the process, but not necessarily a power failure.
     """
     with Path(path).open("ab", buffering=0) as file:
         data = text.encode()
@@ -77,7 +77,7 @@ def append_text(path: str, text: str) -> None:
 
 
 class HostStorage:
-    """Stores sessions in files on the learner's machine."""
+    """Session storage backed by the real file system."""
 
     def read(self, path: str) -> str:
         """See :func:`read_text`; an incomplete character at the end is dropped, as the writer may have been killed."""
@@ -93,7 +93,7 @@ class HostStorage:
 
 
 class HostFiles:
-    """The learner's own files, for programs that run on a CIB file; paths are relative to `folder`."""
+    """Real file access for tools that run on a CIB file. Paths are relative to `folder`."""
 
     def __init__(self, folder: str | None = None) -> None:
         self._folder = Path(folder or os.getcwd())
@@ -102,7 +102,7 @@ class HostFiles:
         return self._folder / path
 
     def read(self, path: str) -> str:
-        """The text of a file."""
+        """Return the text of a file."""
         return read_text(str(self._path(path)))
 
     def write(self, path: str, text: str) -> None:
@@ -115,15 +115,15 @@ class HostFiles:
             file.write(text)
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a directory of that name."""
+        """Return whether there is a file or a directory with that name."""
         return self._path(path).exists()
 
     def is_dir(self, path: str) -> bool:
-        """Whether the path names a directory."""
+        """Return whether the path names a directory."""
         return self._path(path).is_dir()
 
     def listdir(self, path: str) -> list[str]:
-        """The names in a directory, sorted."""
+        """Return the names in a directory, sorted."""
         return sorted(entry.name for entry in self._path(path).iterdir())
 
     def remove(self, path: str) -> None:

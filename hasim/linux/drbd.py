@@ -1,8 +1,8 @@
-"""DRBD on the simulated machines: each has a copy of a device, a role, and the history of its data's generations.
+"""DRBD replication: each machine has a replica with a role and a history of data generations.
 
-A generation is a number; a Primary that writes without a connected peer begins a new one. Two copies are compatible if
-the history of one is the beginning of the other's; the older copy is then brought up to date. If both have generations
-of their own, that is a split brain: they stay disconnected until one is told to discard its data.
+A Primary that writes without a connected peer starts a new generation. If one replica's history is a prefix of
+the other's, the older replica is resynchronized. Otherwise they are in split brain and stay disconnected until
+one discards its data.
 """
 
 from __future__ import annotations
@@ -33,12 +33,11 @@ class SplitBrainRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class DrbdReplica:
-    """One machine's copy of a DRBD resource.
+    """One machine's replica of a DRBD resource.
 
-    ``generations`` is the history of the data, newest last. ``fresh`` means that the copy is up to date as far as it
-    can know, ``alone`` that it refuses to connect after a split brain, ``shared`` that a peer has its newest generation
-    too. ``boot`` is the time (ms) of the machine's boot at which the role was set; after another boot the role no
-    longer counts.
+    ``generations`` is the data history, newest last. ``fresh``: up to date as far as it knows. ``alone``:
+    StandAlone after a split brain. ``shared``: a peer also has the newest generation. ``boot`` is the boot time
+    (ms) for which the role is valid.
     """
 
     role: str = DOWN
@@ -50,72 +49,72 @@ class DrbdReplica:
 
 
 def get_state_path(resource: str) -> str:
-    """The file in which a machine keeps the state of its copy."""
+    """Return the path of the file that stores a replica's state."""
     return f"{FOLDER}/drbd-{resource}.state"
 
 
 def load(machine: Machine, resource: str) -> DrbdReplica:
-    """A machine's copy of a resource; its role is Unconfigured if it was not brought up since the last boot."""
+    """Load a replica. Its role is Unconfigured unless it was brought up since the last boot."""
     if not machine.files.is_file(get_state_path(resource)):
         return DrbdReplica()
     role, generations, fresh, alone, shared, boot = machine.files.read(get_state_path(resource)).split()
-    numbers = tuple(int(one) for one in generations.split(","))
+    numbers = tuple(int(generation) for generation in generations.split(","))
     copy = DrbdReplica(role, numbers, fresh == "UpToDate", alone == "StandAlone", shared == "shared", int(boot))
     return copy if copy.boot == machine.booted else replace(copy, role=DOWN)
 
 
 def save(machine: Machine, resource: str, copy: DrbdReplica, now: float) -> Machine:
-    """The machine with the state of this copy written to its file."""
-    numbers = ",".join(str(one) for one in copy.generations)
+    """Return a copy with the replica's state written to its file."""
+    numbers = ",".join(str(generation) for generation in copy.generations)
     disk, link = "UpToDate" if copy.fresh else "Outdated", "StandAlone" if copy.alone else "Connect"
     words = (copy.role, numbers, disk, link, "shared" if copy.shared else "own", str(machine.booted))
     return machine.with_file(get_state_path(resource), " ".join(words) + "\n", now=now)
 
 
 def create(machine: Machine, resource: str, now: float) -> Machine:
-    """The machine with new metadata for a resource: its copy is inconsistent until one is declared to be right."""
+    """Return a copy with new metadata for a resource. The replica starts out inconsistent."""
     return save(machine, resource, DrbdReplica(generations=(0,), fresh=False), now)
 
 
 def read_config(machine: Machine, resource: str) -> str:
-    """The configuration file of a resource; "" if it is not configured."""
+    """Return the configuration file of a resource, or "" if it is not configured."""
     if not machine.files.is_dir(CONFIGURATION):
         return ""
-    texts = (machine.files.read(f"{CONFIGURATION}/{name}") for name in _files(machine))
+    texts = (machine.files.read(f"{CONFIGURATION}/{name}") for name in _read_config_files(machine))
     pattern = re.compile(rf"^\s*resource\s+\"?{re.escape(resource)}\"?\s*\{{", re.MULTILINE)
     return next((text for text in texts if pattern.search(text)), "")
 
 
 def get_device(machine: Machine, resource: str) -> str | None:
-    """The block device that the configuration names for a resource; None if the resource is not configured."""
+    """Return the block device of a resource, or None if the resource is not configured."""
     text = read_config(machine, resource)
     if not text:
         return None
-    found = re.search(r"\bdevice\s+(?:minor\s+(\d+)|(/dev/\S+?))\s*(?:minor\s+\d+\s*)?;", text)
-    return (found[2] or f"/dev/drbd{found[1]}") if found else "/dev/drbd0"
+    match = re.search(r"\bdevice\s+(?:minor\s+(\d+)|(/dev/\S+?))\s*(?:minor\s+\d+\s*)?;", text)
+    return (match[2] or f"/dev/drbd{match[1]}") if match else "/dev/drbd0"
 
 
 def list_resources(machine: Machine) -> list[str]:
-    """The names of the resources in the configuration, in the order of its files."""
+    """Return the names of the resources in the configuration, in the order of its files."""
     if not machine.files.is_dir(CONFIGURATION):
         return []
-    texts = (machine.files.read(f"{CONFIGURATION}/{name}") for name in _files(machine))
+    texts = (machine.files.read(f"{CONFIGURATION}/{name}") for name in _read_config_files(machine))
     return [name for text in texts for name in re.findall(r"^\s*resource\s+\"?([\w.-]+)\"?\s*\{", text, re.MULTILINE)]
 
 
-def _files(machine: Machine) -> list[str]:
+def _read_config_files(machine: Machine) -> list[str]:
     return [name for name in machine.files.listdir(CONFIGURATION) if name.endswith(".res")]
 
 
 def find_resource(machine: Machine, device: str) -> str:
-    """The resource whose device this is; "" if it belongs to none."""
+    """Return the resource whose device this is, or "" if it belongs to none."""
     if not device.startswith("/dev/drbd"):
         return ""
     return next((name for name in list_resources(machine) if get_device(machine, name) == device), "")
 
 
 def is_writable(machine: Machine, device: str) -> bool:
-    """Whether a device can be mounted: a DRBD device only where its copy is Primary, any other device always."""
+    """Return whether a device can be mounted. A DRBD device must be Primary."""
     if not machine.files.is_dir(CONFIGURATION) or not device.startswith("/dev/drbd"):
         return True
     name = find_resource(machine, device)
@@ -123,7 +122,7 @@ def is_writable(machine: Machine, device: str) -> bool:
 
 
 def list_peers(stage: MutableWorld, node: str, resource: str) -> list[str]:
-    """The other machines whose copies are up and that this machine can reach."""
+    """Return the reachable machines whose replicas are up."""
     return [
         name
         for name, machine in stage.machines.items()
@@ -135,10 +134,7 @@ def list_peers(stage: MutableWorld, node: str, resource: str) -> list[str]:
 
 
 def list_connected_peers(stage: MutableWorld, node: str, resource: str) -> list[str]:
-    """The peers with which this copy replicates.
-
-    They are reachable, and neither side is disconnected after a split brain.
-    """
+    """Return the reachable peers that replicate with this machine, excluding any in split brain."""
     own = load(stage.machines[node], resource)
     if own.role == DOWN or own.alone:
         return []
@@ -146,7 +142,7 @@ def list_connected_peers(stage: MutableWorld, node: str, resource: str) -> list[
 
 
 def synchronize(stage: MutableWorld, node: str, resource: str) -> None:
-    """Compare a copy's generations with its connected peers': update the older copy, or record a split brain."""
+    """Compare generations with the connected peers, then update the older replica or record a split brain."""
     for name in list_connected_peers(stage, node, resource):
         own, other = load(stage.machines[node], resource), load(stage.machines[name], resource)
         if own.generations == other.generations:
@@ -163,18 +159,18 @@ def synchronize(stage: MutableWorld, node: str, resource: str) -> None:
 
 
 def discard(stage: MutableWorld, node: str, resource: str) -> None:
-    """Give up all that a copy has written since the beginning; the next peer that it meets brings it up to date."""
+    """Discard a replica's changes, so that the next connected peer resynchronizes it."""
     copy = load(stage.machines[node], resource)
     _store(stage, node, resource, replace(copy, generations=copy.generations[:1], fresh=False, alone=False))
 
 
-def _yielding(stage: MutableWorld, node: str, name: str, resource: str) -> str:
-    """The copy that gives up its changes after a split brain, by the keys `after-sb-0pri` and `after-sb-1pri`."""
+def _choose_victim(stage: MutableWorld, node: str, name: str, resource: str) -> str:
+    """Choose the split-brain victim according to `after-sb-0pri` and `after-sb-1pri`."""
     text = read_config(stage.machines[node], resource)
-    copies = {each: load(stage.machines[each], resource) for each in (node, name)}
-    primaries = [each for each, copy in copies.items() if copy.role == PRIMARY]
+    copies = {host: load(stage.machines[host], resource) for host in (node, name)}
+    primaries = [host for host, copy in copies.items() if copy.role == PRIMARY]
     policy = re.search(rf"^\s*after-sb-{len(primaries)}pri\s+([\w-]+)\s*;", text, re.MULTILINE)
-    by_age = sorted(copies, key=lambda each: copies[each].generations[-1])
+    by_age = sorted(copies, key=lambda host: copies[host].generations[-1])
     match (len(primaries), policy[1] if policy else ""):
         case (1, "discard-secondary"):
             return name if primaries == [node] else node
@@ -186,17 +182,17 @@ def _yielding(stage: MutableWorld, node: str, name: str, resource: str) -> str:
 
 
 def _part(stage: MutableWorld, node: str, name: str, resource: str) -> None:
-    if yielding := _yielding(stage, node, name, resource):
+    if yielding := _choose_victim(stage, node, name, resource):
         discard(stage, yielding, resource)
         synchronize(stage, yielding, resource)
         return
     text = f"Split-Brain detected on {resource} between {node} and {name}, dropping connection"
     stage.record(SplitBrainRecord(stage.time, node, text, resource=resource, nodes=[node, name]))
-    for each in (node, name):
-        _store(stage, each, resource, replace(load(stage.machines[each], resource), alone=True))
-        peer = name if each == node else node
+    for host in (node, name):
+        _store(stage, host, resource, replace(load(stage.machines[host], resource), alone=True))
+        peer = name if host == node else node
         syslog(
-            stage, each, "kernel", f"drbd {resource} {peer}: Split-Brain detected but unresolved, dropping connection!"
+            stage, host, "kernel", f"drbd {resource} {peer}: Split-Brain detected but unresolved, dropping connection!"
         )
 
 
@@ -206,7 +202,7 @@ def _store(stage: MutableWorld, node: str, resource: str, copy: DrbdReplica) -> 
 
 
 def set_role(stage: MutableWorld, node: str, resource: str, role: str) -> None:
-    """Set the role of a copy. A Primary without a connected peer begins a new generation."""
+    """Set a replica's role. A Primary without a connected peer starts a new generation."""
     machine = stage.machines[node]
     copy = replace(load(machine, resource), role=role, boot=machine.booted)
     _store(stage, node, resource, copy)
@@ -215,7 +211,7 @@ def set_role(stage: MutableWorld, node: str, resource: str, role: str) -> None:
 
 
 def diverge(stage: MutableWorld, node: str, resource: str) -> None:
-    """Begin a new generation on a Primary whose writes reach no peer, unless its newest one is its own alone."""
+    """Start a new generation on a disconnected Primary, unless its newest one is already unshared."""
     copy = load(stage.machines[node], resource)
     if not copy.shared and len(copy.generations) > 1:
         return

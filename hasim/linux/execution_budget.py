@@ -1,12 +1,11 @@
-"""Limits on the work of one input, counted in steps and characters; beyond them it ends like an interrupted command.
+"""Deterministic limits on the work of one input. Exceeding them interrupts the command.
 
-Every input ends within about a second and about 100 MB, whatever a learner types. Steps are counted instead of
-measuring time, so that the same input ends at the same place on every machine and a session can be replayed from its
-inputs. For the same reason results may be cached only for the duration of one input, with :func:`get_cached`: a cache
-that outlived it would change the number of steps.
+An input ends within about one second and 100 MB. Work is counted in steps and characters rather than timed, so
+that a replay stops at the same point on every computer. For the same reason, :func:`get_cached` keeps results for
+one input only: a longer-lived cache would change the step count.
 
-A step is about a microsecond of work. Code that loops, or that builds a text whose length depends on the input, calls
-:func:`spend` before the work. Without a budget, as for a tool on a CIB file, nothing is counted.
+A step is about one microsecond. Code that loops or builds a string of input-dependent length calls :func:`spend`
+first. Without an active budget, as for a tool run on a CIB file, nothing is counted.
 """
 
 from __future__ import annotations
@@ -31,7 +30,7 @@ T = TypeVar("T")
 
 
 class BudgetExceeded(Exception):
-    """The budget is used up: the running command ends as on Ctrl-C."""
+    """The budget is exhausted. The running command ends as if interrupted by Ctrl-C."""
 
 
 class NestingTooDeep(Exception):
@@ -40,7 +39,7 @@ class NestingTooDeep(Exception):
 
 @dataclass(slots=True)
 class ExecutionBudget:
-    """What is left of one input's steps and characters, the current nesting depth, and the cached results."""
+    """The remaining steps and characters of one input, its nesting depth and its cache."""
 
     steps: int = STEPS
     characters: int = CHARACTERS
@@ -53,7 +52,7 @@ _current: ContextVar[ExecutionBudget | None] = ContextVar("budget", default=None
 
 
 def spend(steps: int = 1, characters: int = 0) -> None:
-    """Subtract work that is about to be done from the budget; raises Interrupted if it does not suffice."""
+    """Charge upcoming work to the budget; raise BudgetExceeded if too little is left."""
     budget = _current.get()
     if budget is None or budget.paused:
         return
@@ -65,10 +64,9 @@ def spend(steps: int = 1, characters: int = 0) -> None:
 
 @contextmanager
 def limit_execution(inputs: int = 1) -> Iterator[None]:
-    """Run the block with a new budget, as large as that of ``inputs`` inputs.
+    """Run the block with a new budget worth ``inputs`` inputs.
 
-    What the block uses is also subtracted from the surrounding budget, if there is one; the next :func:`spend` notices
-    if that is exceeded.
+    Its usage is also charged to any enclosing budget, where the next :func:`spend` detects an overrun.
     """
     outer = _current.get()
     budget = ExecutionBudget(inputs * STEPS, inputs * CHARACTERS, depth=outer.depth if outer is not None else 0)
@@ -85,9 +83,9 @@ def limit_execution(inputs: int = 1) -> Iterator[None]:
 
 
 class BudgetPause:
-    """Count nothing within the block, so that a change of the world cannot be interrupted halfway.
+    """Context manager that suspends counting, so that a state change cannot be interrupted halfway.
 
-    A class, since a generator takes three times as long, and this is done for each event.
+    It is entered for every event, and a class is three times faster than a generator.
     """
 
     __slots__ = ("_budget",)
@@ -105,7 +103,7 @@ class BudgetPause:
 
 @contextmanager
 def enter_nested() -> Iterator[None]:
-    """Run the block as a command nested in another; raises TooDeep beyond :data:`DEPTH`."""
+    """Run the block one nesting level deeper; raise NestingTooDeep beyond :data:`DEPTH`."""
     budget = _current.get()
     if budget is None:
         yield
@@ -120,20 +118,20 @@ def enter_nested() -> Iterator[None]:
 
 
 def measure_format(*numbers: str | None) -> int:
-    """The sum of a format's width and precision, so that its output can be counted before it is made.
+    """Return the sum of a format's width and precision, to charge for its output in advance.
 
-    Only the first ten digits of a number are read: enough to exceed any budget.
+    Only the first ten digits of each number are read, which is enough to exceed any budget.
     """
     digits = [number.strip(" .+-") for number in numbers if number]
-    return sum(int(each[:10]) for each in digits if each.isdecimal())
+    return sum(int(number[:10]) for number in digits if number.isdecimal())
 
 
 def get_cached(key: Any, make: Callable[[], T]) -> T:
-    """The result of ``make()``, cached under ``key`` until the budget ends; without a budget it is not cached."""
+    """Return ``make()``, cached under ``key`` for the lifetime of the current budget, if any."""
     budget = _current.get()
     if budget is None:
         return make()
     if key not in budget.known:
         budget.known[key] = make()
-    found: T = budget.known[key]
-    return found
+    value: T = budget.known[key]
+    return value

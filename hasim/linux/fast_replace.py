@@ -1,4 +1,4 @@
-"""Changed copies of frozen values, for what is done thousands of times a second."""
+"""A faster :func:`dataclasses.replace` for hot paths."""
 
 from __future__ import annotations
 
@@ -12,35 +12,35 @@ Value = TypeVar("Value")
 
 
 def replace(value: Value, /, **changes: Any) -> Value:
-    """As :func:`dataclasses.replace`, in a fifth of the time if the class has slots.
+    """Like :func:`dataclasses.replace`, but five times faster for classes with slots.
 
-    TypeError for a field that there is not, and for a class whose ``__init__`` does more than to set its fields.
+    Raise TypeError for an unknown field, or if ``__init__`` does more than assign the fields.
     """
     kind: Any = type(value)
-    draft, read = _draft(kind)
+    draft, read = _make_mutable_class(kind)
     if draft is None:
         return dataclasses.replace(value, **changes)  # type: ignore[type-var]
     new = draft(*read(value))
     try:
-        for name, one in changes.items():
-            setattr(new, name, one)
+        for name, new_value in changes.items():
+            setattr(new, name, new_value)
     except AttributeError:
         raise TypeError(f"{kind.__name__} has no field {name!r}") from None
     new.__class__ = kind
-    found: Value = new
-    return found
+    result: Value = new
+    return result
 
 
 @cache
-def _draft(kind: type[Any]) -> tuple[Any, Callable[[Any], tuple[Any, ...]]]:
-    """A class with the same fields that is not frozen, and a function that reads all fields of a value.
+def _make_mutable_class(kind: type[Any]) -> tuple[Any, Callable[[Any], tuple[Any, ...]]]:
+    """Return a mutable class with the same slots, and a getter for all fields.
 
-    Python lets an object change its class for one with the same slots. There is no such class for one that inherits
-    slots, and none is needed for a single field.
+    Python allows reassigning ``__class__`` between classes with the same slots. No such class exists if slots are
+    inherited, and none is needed for a single field.
     """
     if hasattr(kind, "__post_init__"):
         raise TypeError(f"{kind.__name__} does more than to set its fields")
-    names = [one.name for one in dataclasses.fields(kind)]
+    names = [field.name for field in dataclasses.fields(kind)]
     read = attrgetter(*names)
     if kind.__base__ is not object or "__slots__" not in vars(kind) or len(names) < 2:
         return None, read

@@ -1,7 +1,6 @@
-"""A machine's file system as a frozen value: every change returns a new one and shares what did not change.
+"""An immutable file system. Each change returns a new value that shares the unchanged entries.
 
-Errors are the built-in ``OSError`` subclasses with Linux's own error numbers and messages, so that a program can print
-them as the real one does without asking the host's C library.
+Errors are built-in ``OSError`` subclasses with Linux's error numbers and messages, whatever the host platform.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ _LINK_LIMIT = 40  # Linux's MAXSYMLINKS
 
 
 def make_file_error(number: int, path: str) -> OSError:
-    """The ``OSError`` (of the right subclass) for an error number, with Linux's message."""
+    """Return the ``OSError`` (of the right subclass) for an error number, with Linux's message."""
     return OSError(number, _WORDS[number], path)
 
 
@@ -45,16 +44,16 @@ class FileType(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FileContent:
-    """A text stored in pieces, so that appending to a long log does not copy all of the old text.
+    """Text stored in chunks, so that appending to a long log does not copy all of it.
 
-    Each piece is longer than the one after it, as with the digits of a binary counter: there are about log2(size)
-    pieces, and each character is copied about that many times in all.
+    Chunk lengths decrease like the digits of a binary counter: there are about log2(size) chunks, and each
+    character is copied about that many times.
     """
 
     pieces: tuple[str, ...] = ()
 
     def append(self, text: str) -> FileContent:
-        """This content with ``text`` at its end."""
+        """Return a copy with ``text`` appended."""
         pieces = list(self.pieces)
         while pieces and len(pieces[-1]) <= len(text):
             text = pieces.pop() + text
@@ -99,7 +98,7 @@ class FileEntry:
 
 
 def normalize_path(path: str, cwd: str = "/") -> str:
-    """``path`` as an absolute path without ``.``, ``..`` and doubled slashes; symbolic links are not resolved."""
+    """Make ``path`` absolute and remove ``.``, ``..`` and repeated slashes, without resolving links."""
     parts: list[str] = []
     for part in (path if path.startswith("/") else f"{cwd}/{path}").split("/"):
         if part == "..":
@@ -110,7 +109,7 @@ def normalize_path(path: str, cwd: str = "/") -> str:
 
 
 def get_parent(path: str) -> str:
-    """The directory that contains a normalized path; that of the root is the root itself."""
+    """Return the parent directory of a normalized path. The root is its own parent."""
     return path.rpartition("/")[0] or "/"
 
 
@@ -129,7 +128,7 @@ class FileSystem:
     # -- looking -----------------------------------------------------------------------------------------------
 
     def resolve(self, path: str, *, follow: bool = True) -> str:
-        """The path with symbolic links resolved; the last component need not exist.
+        """Return the path with symbolic links resolved; the last component need not exist.
 
         ``follow`` says whether a link in the last component is followed too.
         """
@@ -161,44 +160,44 @@ class FileSystem:
         return here
 
     def get_entry(self, path: str, *, follow: bool = True) -> FileEntry:
-        """The entry at ``path``; raises FileNotFoundError if there is none."""
-        found = self.entries.get(self.resolve(path, follow=follow))
-        if found is None:
+        """Return the entry at ``path``; raise FileNotFoundError if there is none."""
+        entry = self.entries.get(self.resolve(path, follow=follow))
+        if entry is None:
             raise make_file_error(errno.ENOENT, path)
-        if path.endswith("/") and found.kind not in (FileType.DIRECTORY, FileType.LINK):
+        if path.endswith("/") and entry.kind not in (FileType.DIRECTORY, FileType.LINK):
             raise make_file_error(errno.ENOTDIR, path)
-        return found
+        return entry
 
     def find(self, path: str, *, follow: bool = True) -> FileEntry | None:
-        """The entry at ``path``, or None where there is none."""
+        """Return the entry at ``path``, or None where there is none."""
         try:
             return self.get_entry(path, follow=follow)
         except OSError:
             return None
 
     def exists(self, path: str) -> bool:
-        """Whether the path leads to an entry; for a dangling symbolic link it does not."""
+        """Return whether the path exists. A dangling symbolic link does not."""
         return self.find(path) is not None
 
     def is_dir(self, path: str) -> bool:
-        """Whether ``path`` is a directory or a link to one."""
-        found = self.find(path)
-        return found is not None and found.kind is FileType.DIRECTORY
+        """Return whether ``path`` is a directory or a link to one."""
+        entry = self.find(path)
+        return entry is not None and entry.kind is FileType.DIRECTORY
 
     def is_file(self, path: str) -> bool:
-        """Whether ``path`` is a regular file or a link to one."""
-        found = self.find(path)
-        return found is not None and found.kind is FileType.FILE
+        """Return whether ``path`` is a regular file or a link to one."""
+        entry = self.find(path)
+        return entry is not None and entry.kind is FileType.FILE
 
     def read(self, path: str) -> str:
-        """The text of a file; that of a device is empty."""
-        found = self.get_entry(path)
-        if found.kind is FileType.DIRECTORY:
+        """Return the text of a file. A device reads as empty."""
+        entry = self.get_entry(path)
+        if entry.kind is FileType.DIRECTORY:
             raise make_file_error(errno.EISDIR, path)
-        return str(found.content)
+        return str(entry.content)
 
     def listdir(self, path: str) -> list[str]:
-        """The names in a directory, sorted by code point."""
+        """Return the names in a directory, sorted by code point."""
         if self.get_entry(path).kind is not FileType.DIRECTORY:
             raise make_file_error(errno.ENOTDIR, path)
         return sorted(name for name in self._names(self.resolve(path)))
@@ -210,15 +209,14 @@ class FileSystem:
                 yield path[len(start) :]
 
     def list_tree(self, path: str) -> list[str]:
-        """All paths in the tree at a resolved path, the path itself first, the rest sorted by code point."""
+        """Return all paths in the tree at a resolved path, the path itself first, the rest sorted by code point."""
         start = path.rstrip("/") + "/"
         return [path, *sorted(other for other in self.entries if other.startswith(start) and other != path)]
 
     def has_same_entries(self, other: FileSystem, *but: str) -> bool:
-        """Whether the other has the very same entries, those below the directories `but` aside.
+        """Return whether both file systems have identical entries outside the directories `but`.
 
-        Quick, for whoever asks after each event whether anything has to be read again: no Python runs for an entry that
-        is the same.
+        This is called after every event, so it runs no Python code for unchanged entries.
         """
         old, new = self.entries, other.entries
         if old is new:
@@ -231,7 +229,7 @@ class FileSystem:
     # -- changing ----------------------------------------------------------------------------------------------
 
     def put(self, path: str, entry: FileEntry, *, follow: bool = True) -> FileSystem:
-        """A copy with an entry set at ``path``, whose directory must exist."""
+        """Return a copy with an entry set at ``path``, whose directory must exist."""
         place = self.resolve(path, follow=follow)
         above = self.entries.get(get_parent(place))
         if above is None:
@@ -241,7 +239,7 @@ class FileSystem:
         return FileSystem({**self.entries, place: entry})
 
     def write(self, path: str, text: str, *, now: float = 0.0, append: bool = False, mode: int = 0o644) -> FileSystem:
-        """A copy with a file's text replaced or appended to.
+        """Return a copy with a file's text replaced or appended to.
 
         A new file gets ``mode``; an existing one keeps its mode and owner. Writing to a device changes nothing.
         """
@@ -257,11 +255,11 @@ class FileSystem:
         return self.put(path, replace(old, content=content.append(text) if text else content, mtime=now))
 
     def append(self, path: str, text: str, *, now: float = 0.0) -> FileSystem:
-        """A copy with ``text`` appended to a file, which is created if it is missing."""
+        """Return a copy with ``text`` appended to a file, which is created if it is missing."""
         return self.write(path, text, now=now, append=True)
 
     def mkdir(self, path: str, *, now: float = 0.0, mode: int = 0o755, parents: bool = False) -> FileSystem:
-        """A copy with a new directory.
+        """Return a copy with a new directory.
 
         With ``parents`` missing directories above it are created too, and an existing one is no error.
         """
@@ -280,19 +278,19 @@ class FileSystem:
         return files
 
     def link(self, path: str, target: str, *, now: float = 0.0) -> FileSystem:
-        """A copy with a new symbolic link to ``target``; raises FileExistsError if the path exists."""
+        """Return a copy with a new symbolic link to ``target``; raise FileExistsError if the path exists."""
         if self.find(path, follow=False) is not None:
             raise make_file_error(errno.EEXIST, path)
         return self.put(path, FileEntry(FileType.LINK, mode=0o777, mtime=now, target=target), follow=False)
 
     def remove(self, path: str) -> FileSystem:
-        """A copy without a file, symbolic link or empty directory."""
+        """Return a copy without a file, symbolic link or empty directory."""
         if self.get_entry(path, follow=False).kind is FileType.DIRECTORY and self.listdir(path):
             raise make_file_error(errno.ENOTEMPTY, path)
         return self._without([self.resolve(path, follow=False)])
 
     def remove_tree(self, path: str) -> FileSystem:
-        """A copy without a directory and everything below it (or without a file)."""
+        """Return a copy without a directory and everything below it (or without a file)."""
         self.get_entry(path, follow=False)
         return self._without(self.list_tree(self.resolve(path, follow=False)))
 
@@ -305,7 +303,7 @@ class FileSystem:
         return FileSystem(rest)
 
     def rename(self, old: str, new: str) -> FileSystem:
-        """A copy with ``old`` and everything below it renamed to ``new``, not moved into it.
+        """Return a copy with ``old`` and everything below it renamed to ``new``, not moved into it.
 
         A file or empty directory at ``new`` is replaced.
         """
@@ -324,5 +322,5 @@ class FileSystem:
         return FileSystem({**kept.entries, **moved})
 
     def chmod(self, path: str, mode: int) -> FileSystem:
-        """A copy with other permission bits on an entry."""
+        """Return a copy with other permission bits on an entry."""
         return self.put(path, replace(self.get_entry(path), mode=mode))

@@ -1,4 +1,4 @@
-"""firewalld's public zone: the services and ports that it lets in, permanently and at run time."""
+"""The services and ports allowed in firewalld's public zone."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ SERVICES = frozenset(
 
 
 def read_permanent_rules(files: FileSystem) -> frozenset[str]:
-    """The services and ports (as ``80/tcp``) that the zone's file opens; without the file, firewalld's defaults."""
+    """Return the services and ports (such as ``80/tcp``) in the zone file, or the defaults without one."""
     if not files.is_file(ZONE):
         return STOCK
     text = files.read(ZONE)
@@ -32,17 +32,17 @@ def read_permanent_rules(files: FileSystem) -> frozenset[str]:
 
 
 def format_zone_file(opened: frozenset[str]) -> str:
-    """The text of the zone's file for these services and ports."""
+    """Return the text of the zone's file for these services and ports."""
     lines = ['<?xml version="1.0" encoding="utf-8"?>', "<zone>", "  <short>Public</short>"]
-    for each in sorted(opened):
-        port, slash, protocol = each.partition("/")
-        lines.append(f'  <port protocol="{protocol}" port="{port}"/>' if slash else f'  <service name="{each}"/>')
+    for rule in sorted(opened):
+        port, slash, protocol = rule.partition("/")
+        lines.append(f'  <port protocol="{protocol}" port="{port}"/>' if slash else f'  <service name="{rule}"/>')
     return "\n".join([*lines, "</zone>", ""])
 
 
 @on(UnitChanged)
-def _started_or_stopped(stage: MutableWorld, event: ScheduledEvent[UnitChanged]) -> None:
-    """When firewalld starts or stops, open what the zone's file says and announce that the network has changed."""
+def _on_firewalld_change(stage: MutableWorld, event: ScheduledEvent[UnitChanged]) -> None:
+    """Apply the zone file when firewalld starts or stops, and emit a network change."""
     if event.data.unit == "firewalld.service":
         machine = stage.machines[event.node]
         stage.machines[event.node] = replace(machine, opened=read_permanent_rules(machine.files))

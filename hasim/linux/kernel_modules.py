@@ -1,4 +1,4 @@
-"""Kernel modules of a machine: those that are loaded at boot, and the watchdog device that some of them make."""
+"""Kernel modules and the watchdog device that some of them provide."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ AT_BOOT: Final = "/etc/modules-load.d"
 
 
 def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) -> Machine:
-    """The machine with exactly these modules loaded, and with a watchdog device if one of them drives it."""
+    """Return a copy with exactly these modules loaded, and with a watchdog device if one of them drives it."""
     files = machine.files
     if modules & WATCHDOGS.keys() and not files.exists(WATCHDOG):
         files = files.put(WATCHDOG, FileEntry(FileType.DEVICE, mode=0o600, mtime=now))
@@ -30,7 +30,7 @@ def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) ->
 
 
 def list_boot_modules(files: FileSystem) -> frozenset[str]:
-    """The known modules that the files in /etc/modules-load.d name, one a line."""
+    """Return the known modules listed in /etc/modules-load.d."""
     if not files.is_dir(AT_BOOT):
         return frozenset()
     texts = [files.read(f"{AT_BOOT}/{name}") for name in files.listdir(AT_BOOT) if name.endswith(".conf")]
@@ -38,5 +38,5 @@ def list_boot_modules(files: FileSystem) -> frozenset[str]:
 
 
 def has_watchdog(machine: Machine, path: str = WATCHDOG) -> bool:
-    """Whether there is a watchdog at this path, which may be a link to it."""
+    """Return whether there is a watchdog at this path, which may be a link to it."""
     return bool(machine.modules & WATCHDOGS.keys()) and machine.files.resolve(path) == WATCHDOG

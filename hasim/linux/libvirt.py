@@ -1,7 +1,6 @@
-"""Virtual machines as libvirt runs them: a domain is a process of its host, described by an XML text.
+"""libvirt domains, modelled as host processes with an XML definition.
 
-What happens inside a virtual machine is not simulated, unless it is a node of the cluster. It shuts down when it is
-asked to, unless its process is stopped.
+The guest is simulated only if it is a cluster node. It honours a shutdown request unless its process is stopped.
 """
 
 from __future__ import annotations
@@ -31,28 +30,30 @@ SHUTDOWN = 4000
 
 
 class DomainError(Exception):
-    """The reason for which libvirt refuses, in virsh's words after ``error: ``."""
+    """A libvirt error. ``str()`` is virsh's message without ``error: ``."""
 
 
 def parse_name(xml: str) -> str:
-    """The name of the domain in an XML text; "" if there is none."""
-    found = re.search(r"<name>\s*([^<\s]+)\s*</name>", xml)
-    return found[1] if found else ""
+    """Return the name of the domain in an XML text, or "" if there is none."""
+    match = re.search(r"<name>\s*([^<\s]+)\s*</name>", xml)
+    return match[1] if match else ""
 
 
 def parse_disks(xml: str) -> list[str]:
-    """The files and devices that are the domain's disks."""
+    """Return the files and devices that are the domain's disks."""
     return re.findall(r"<source\s+(?:file|dev)=['\"]([^'\"]+)['\"]", xml)
 
 
 def find_process(machine: Machine, name: str) -> Process | None:
-    """The process of a running domain."""
-    return next((one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("domain") == name), None)
+    """Return the process of a running domain."""
+    return next(
+        (process for process in machine.processes.find_by_name(PROGRAM) if process.data.get("domain") == name), None
+    )
 
 
 def list_domains(machine: Machine) -> list[Process]:
-    """The processes of all running domains."""
-    return [one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("domain")]
+    """Return the processes of all running domains."""
+    return [process for process in machine.processes.find_by_name(PROGRAM) if process.data.get("domain")]
 
 
 def start(stage: MutableWorld, node: str, xml: str, more: Mapping[str, object] = MappingProxyType({})) -> None:
@@ -74,7 +75,7 @@ def start(stage: MutableWorld, node: str, xml: str, more: Mapping[str, object] =
 
 
 def destroy(stage: MutableWorld, node: str, name: str) -> None:
-    """Switch a domain off at once."""
+    """Power off a domain immediately."""
     process = find_process(stage.machines[node], name)
     if process is not None:
         kill(stage, node, process.pid, KILL)
@@ -82,14 +83,14 @@ def destroy(stage: MutableWorld, node: str, name: str) -> None:
 
 @on(DomainShutdownDue)
 def _shut_down(stage: MutableWorld, event: ScheduledEvent[DomainShutdownDue]) -> None:
-    """End a domain that was asked to shut down; one that is paused does not hear it."""
+    """Complete a requested shutdown, unless the domain is paused."""
     process = find_process(stage.machines[event.node], event.data.name)
     if process is not None and not process.stopped:
         destroy(stage, event.node, event.data.name)
 
 
 def migrate(stage: MutableWorld, node: str, name: str, host: str) -> None:
-    """Move a running domain to another host. Raises DomainError if that does not take it; it then stays where it is."""
+    """Migrate a running domain; raise DomainError and leave it in place if the target rejects it."""
     process = find_process(stage.machines[node], name)
     if process is None:
         raise DomainError(f"failed to get domain '{name}'")
@@ -102,13 +103,13 @@ def migrate(stage: MutableWorld, node: str, name: str, host: str) -> None:
 
 
 def get_definition(machine: Machine, name: str) -> str:
-    """The XML text of a defined domain; "" if it is not defined."""
+    """Return the XML text of a defined domain, or "" if it is not defined."""
     path = f"{DEFINED}/{name}.xml"
     return machine.files.read(path) if machine.files.is_file(path) else ""
 
 
 def define(stage: MutableWorld, node: str, xml: str) -> str:
-    """Define a domain on a machine and return its name. Raises DomainError for a text that describes none."""
+    """Define a domain and return its name; raise DomainError if the XML is invalid."""
     name = parse_name(xml)
     if not name or "<domain" not in xml:
         raise DomainError(

@@ -1,4 +1,4 @@
-"""One simulated server as a frozen value: power, files, processes, units, packages, addresses, its login shell."""
+"""The immutable state of one server: power, files, processes, units, packages, addresses and login shell."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ COROSYNC_PORT = 5405
 """Where Corosync listens (UDP), unless its file says otherwise."""
 
 
-def _holds(opened: str, name: str) -> bool:
-    """Whether ``opened``, a service or a range of ports that firewalld lets in, includes the service or port ``name``.
+def _is_covered(opened: str, name: str) -> bool:
+    """Return whether the firewalld service or port range ``opened`` includes ``name``.
 
     Ports are written as ``5405/udp`` or ``5404-5405/udp``.
     """
@@ -48,7 +48,7 @@ class SELinuxMode(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class InterfaceAddress:
-    """An IPv4 address on an interface; ``permanent`` ones come back at boot."""
+    """An IPv4 address on an interface. ``permanent`` addresses are restored at boot."""
 
     ip: str
     prefix: int = 24
@@ -75,28 +75,28 @@ class NetworkInterface:
     activations: int = 1
 
     def deactivate(self) -> NetworkInterface:
-        """A copy whose connection is down and that has no addresses."""
-        own = tuple(each for each in self.addresses if each.permanent)
+        """Return a copy whose connection is down and that has no addresses."""
+        own = tuple(address for address in self.addresses if address.permanent)
         return replace(self, addresses=(), lacking=(*own, *self.lacking), active=False)
 
     def activate(self) -> NetworkInterface:
-        """A copy whose connection is up again, with its permanent addresses."""
+        """Return a copy whose connection is up again, with its permanent addresses."""
         count = self.activations + 1
         return replace(self, addresses=self.lacking, lacking=(), up=True, active=True, activations=count)
 
     def reset(self) -> NetworkInterface:
-        """A copy in the state after a boot: only its permanent addresses, activated once."""
+        """Return a copy in the state after a boot: only its permanent addresses, activated once."""
         return replace(self.deactivate().activate(), activations=1)
 
     def without_address(self, address: InterfaceAddress) -> NetworkInterface:
-        """A copy without one address; a permanent one comes back with the next activation."""
-        rest = tuple(each for each in self.addresses if each is not address)
+        """Return a copy without an address. The next activation restores a permanent one."""
+        rest = tuple(other for other in self.addresses if other is not address)
         return replace(self, addresses=rest, lacking=(*self.lacking, address) if address.permanent else self.lacking)
 
 
 @dataclass(frozen=True, slots=True)
 class LoginShell:
-    """The state of a node's login shell, kept from one typed line to the next."""
+    """The state of a node's login shell, preserved between command lines."""
 
     cwd: str = "/root"
     previous: str = ""
@@ -183,68 +183,79 @@ class Machine:
         return self.is_blocking("high-availability", f"{COROSYNC_PORT}/udp")
 
     def is_blocking(self, *names: str) -> bool:
-        """Whether firewalld runs and lets in none of these services or ports (as ``80/tcp``)."""
+        """Return whether firewalld runs and allows none of these services or ports (such as ``80/tcp``)."""
         return self.is_active("firewalld.service") and not any(
-            _holds(each, name) for each in self.opened for name in names
+            _is_covered(rule, name) for rule in self.opened for name in names
         )
 
     def is_active(self, unit: str) -> bool:
-        """Whether a unit (full name, such as ``pacemaker.service``) is active."""
+        """Return whether a unit (full name, such as ``pacemaker.service``) is active."""
         state = self.units.get(unit)
         return state is not None and state.active == "active"
 
     # -- files -------------------------------------------------------------------------------------------------
 
     def with_file(self, path: str, text: str, *, now: float = 0.0, mode: int = 0o644) -> Machine:
-        """A copy with a text written to a file, whose directory is created if it is missing."""
+        """Return a copy with a text written to a file, whose directory is created if it is missing."""
         directory = path.rpartition("/")[0] or "/"
         files = self.files if self.files.is_dir(directory) else self.files.mkdir(directory, now=now, parents=True)
         return replace(self, files=files.write(path, text, now=now, mode=mode))
 
     def append_to_file(self, path: str, text: str, *, now: float = 0.0) -> Machine:
-        """A copy with text appended to a file, such as a log; unchanged if the file's directory is missing."""
+        """Return a copy with text appended to a file, or the same machine if the directory is missing."""
         directory = path.rpartition("/")[0] or "/"
         return replace(self, files=self.files.append(path, text, now=now)) if self.files.is_dir(directory) else self
 
     def without_file(self, path: str) -> Machine:
-        """A copy without a file; a missing file is no error."""
+        """Return a copy without a file, ignoring a missing one."""
         return replace(self, files=self.files.remove(path)) if self.files.find(path, follow=False) else self
 
     def find_file(self, path: str) -> FileEntry | None:
-        """The entry at a path, or None if there is none."""
+        """Return the entry at a path, or None."""
         return self.files.find(path)
 
     # -- processes ---------------------------------------------------------------------------------------------
 
     def find_process(self, pid: int) -> Process | None:
-        """The process with that id, or None if there is none."""
+        """Return the process with that id, or None."""
         return self.processes.by_pid.get(pid)
 
     # -- addresses ---------------------------------------------------------------------------------------------
 
     def find_interface(self, name: str) -> NetworkInterface | None:
-        """The interface of that name, or None if there is none."""
-        return next((one for one in self.interfaces if one.name == name), None)
+        """Return the interface with that name, or None."""
+        return next((interface for interface in self.interfaces if interface.name == name), None)
 
     @property
     def addresses(self) -> tuple[str, ...]:
         """The addresses of all interfaces that are up, in order, without the loopback's."""
-        return tuple(a.ip for one in self.interfaces if one.up and one.name != "lo" for a in one.addresses)
+        return tuple(
+            a.ip
+            for interface in self.interfaces
+            if interface.up and interface.name != "lo"
+            for a in interface.addresses
+        )
 
     def with_interface(self, interface: NetworkInterface) -> Machine:
-        """A copy with the interface of the same name replaced."""
+        """Return a copy with the interface of the same name replaced."""
         return replace(
-            self, interfaces=tuple(interface if one.name == interface.name else one for one in self.interfaces)
+            self,
+            interfaces=tuple(
+                interface if existing.name == interface.name else existing for existing in self.interfaces
+            ),
         )
 
     def with_address(self, interface: str, address: InterfaceAddress) -> Machine:
-        """A copy with one more address on an interface; raises KeyError if there is no such interface."""
+        """Return a copy with one more address on an interface; raise KeyError if there is no such interface."""
         old = self.find_interface(interface)
         if old is None:
             raise KeyError(interface)
         return self.with_interface(replace(old, addresses=(*old.addresses, address)))
 
     def without_address(self, ip: str) -> Machine:
-        """A copy without an address, on whichever interface it is."""
-        kept = tuple(replace(one, addresses=tuple(a for a in one.addresses if a.ip != ip)) for one in self.interfaces)
+        """Return a copy with an address removed from all interfaces."""
+        kept = tuple(
+            replace(interface, addresses=tuple(a for a in interface.addresses if a.ip != ip))
+            for interface in self.interfaces
+        )
         return replace(self, interfaces=kept)

@@ -1,4 +1,4 @@
-"""A machine's mount table and its block devices. The table is a file in /run, so that a boot empties it."""
+"""A machine's mount table and block devices. The table is stored in /run, so a reboot clears it."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class MountEntry:
 
 
 def list_mounts(machine: Machine) -> list[MountEntry]:
-    """The mounts of a machine, oldest first."""
+    """Return the mounts of a machine, oldest first."""
     if not machine.files.is_file(TABLE):
         return []
     rows = (line.split() for line in machine.files.read(TABLE).splitlines())
@@ -37,45 +37,45 @@ def list_mounts(machine: Machine) -> list[MountEntry]:
 
 
 def find_mount(machine: Machine, directory: str) -> MountEntry | None:
-    """The newest mount on a directory, or None if nothing is mounted there."""
+    """Return the newest mount on a directory, or None if nothing is mounted there."""
     wanted = directory.rstrip("/") or "/"
-    return next((one for one in reversed(list_mounts(machine)) if one.directory == wanted), None)
+    return next((mount for mount in reversed(list_mounts(machine)) if mount.directory == wanted), None)
 
 
 def add_mount(machine: Machine, mount: MountEntry, now: float = 0.0) -> Machine:
-    """The machine with one more mount."""
-    return _with(machine, [*list_mounts(machine), mount], now)
+    """Return a copy with one more mount."""
+    return _with_mounts(machine, [*list_mounts(machine), mount], now)
 
 
 def list_submounts(machine: Machine, directory: str) -> list[MountEntry]:
-    """The mounts below a directory."""
-    return [one for one in list_mounts(machine) if one.directory.startswith(directory.rstrip("/") + "/")]
+    """Return the mounts below a directory."""
+    return [mount for mount in list_mounts(machine) if mount.directory.startswith(directory.rstrip("/") + "/")]
 
 
 def remove_mount(machine: Machine, mount: MountEntry, now: float = 0.0) -> Machine:
-    """The machine without a mount; of several that are the same, the newest is removed."""
+    """Return a copy without a mount. Among duplicates, the newest is removed."""
     table = list_mounts(machine)[::-1]
     table.remove(mount)
-    return _with(machine, table[::-1], now)
+    return _with_mounts(machine, table[::-1], now)
 
 
-def _with(machine: Machine, table: list[MountEntry], now: float) -> Machine:
-    return machine.with_file(TABLE, "".join(one.line + "\n" for one in table), now=now)
+def _with_mounts(machine: Machine, table: list[MountEntry], now: float) -> Machine:
+    return machine.with_file(TABLE, "".join(mount.line + "\n" for mount in table), now=now)
 
 
 def is_block_device(machine: Machine, path: str) -> bool:
-    """Whether the path is a block device of the machine: one of the group disk, unlike /dev/null."""
+    """Return whether the path is a block device, that is, a device of the group "disk"."""
     entry = machine.find_file(path)
     return entry is not None and entry.kind is FileType.DEVICE and entry.group == "disk"
 
 
 def is_local(device: str, fstype: str) -> bool:
-    """Whether a mount's source must be a device path of the machine: no network share, label, UUID or memory."""
+    """Return whether a mount source is a device path rather than a share, label, UUID or memory."""
     return fstype not in WITHOUT_DEVICE and ":" not in device and not device.startswith(("-U", "-L", "UUID=", "LABEL="))
 
 
 def with_device(machine: Machine, path: str) -> Machine:
-    """The machine with a block device at a path, such as a disk that several servers share."""
+    """Return a copy with a block device at a path, such as a disk that several servers share."""
     folder = path.rpartition("/")[0] or "/"
     files = machine.files if machine.files.is_dir(folder) else machine.files.mkdir(folder, parents=True)
     return replace(machine, files=files.put(path, FileEntry(FileType.DEVICE, mode=0o660, group="disk")))

@@ -1,9 +1,8 @@
-"""A world under change: an input is played on a `MutableWorld`, which is then frozen into the next world.
+"""The discrete-event loop. An input is applied to a `MutableWorld`, which is then frozen into the next `World`.
 
-Simulated time passes only here. Whatever is due later is an event on the agenda. Functions are registered as handlers
-of a type of event with :func:`on`, so that each part of the simulation adds its own without this module knowing them.
-The parts of a world are frozen values that are replaced, never changed in place: worlds share them, and whether one has
-changed is a comparison of identity.
+Simulated time advances only here. Future work is an event in the queue (``agenda``), and each subsystem registers
+its event handlers with :func:`on`. The components of a world are immutable and shared between worlds, so a change
+is detected by comparing identity.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ _handlers: dict[type, list[Handler[Any]]] = {}
 
 
 def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
-    """Register a handler for the events whose data has exactly this type; a type may have several handlers."""
+    """Register a handler for events whose data has exactly this type. A type can have several handlers."""
 
     def register(handler: Handler[Data]) -> Handler[Data]:
         _handlers.setdefault(data_type, []).append(handler)
@@ -44,7 +43,7 @@ def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
 
 
 class MutableWorld:
-    """A world that can be changed. It is cheap to make: use one for each input and :meth:`freeze` it afterwards.
+    """A mutable copy of a world. Create one per input and :meth:`freeze` it afterwards.
 
     :class:`hasim.pacemaker.world.MutableCluster` adds the cluster software.
     """
@@ -76,7 +75,7 @@ class MutableWorld:
         return self.start + self.time / 1000
 
     def freeze(self, **more: Any) -> World:
-        """The current state as a new world; ``more`` are the fields that a subclass of it adds."""
+        """Return the current state as a `World`. ``more`` holds the extra fields of a subclass."""
         self._wake_changed()
         agenda = sorted(event for event in self._agenda if event.number not in self._cancelled)
         return replace(
@@ -95,40 +94,39 @@ class MutableWorld:
     # -- the agenda -------------------------------------------------------------------------------------------------
 
     def schedule(self, milliseconds: int, data: object, node: str = "") -> int:
-        """Put an event on the agenda, due in so many ms; returns its number for :meth:`cancel`."""
+        """Schedule an event after a delay in ms; return its number for :meth:`cancel`."""
         self._number += 1
         heapq.heappush(self._agenda, ScheduledEvent(self.time + max(0, milliseconds), self._number, node, data))
         return self._number
 
     def cancel(self, number: int) -> None:
-        """Take an event off the agenda; the number of an event that is over has no effect."""
+        """Cancel a scheduled event, ignoring one that has already run."""
         if self._dormant.pop(number, None) is None:
             self._cancelled.add(number)
 
     def list_pending(self, *types: type[Data]) -> list[ScheduledEvent[Data]]:
-        """The events of these types that are still on the agenda, the soonest first."""
+        """Return the scheduled events of these types, earliest first."""
         return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._cancelled)
 
     def has_pending(self, background: Collection[type]) -> bool:
-        """Whether the agenda has an event of a type that is not in ``background``."""
+        """Return whether an event of a type outside ``background`` is scheduled."""
         return any(type(e.data) not in background and e.number not in self._cancelled for e in self._agenda)
 
     def get_pending_ids(self) -> frozenset[int]:
-        """The numbers of all events that are on the agenda."""
+        """Return the numbers of all scheduled events."""
         return frozenset(event.number for event in self._agenda) - self._cancelled
 
     def emit(self, data: object, node: str = "") -> None:
-        """Call the handlers for the type of ``data`` at once, without the agenda."""
+        """Call the handlers for the type of ``data`` immediately, bypassing the queue."""
         self._number += 1
         self._dispatch(ScheduledEvent(self.time, self._number, node, data))
 
     def schedule_dormant(self, period: int, data: object, node: str, *, first: int, wide: bool = False) -> int:
-        """Schedule a dormant event, which repeats every ``period`` ms with the same result, like a healthy monitor.
+        """Schedule a periodic event whose result does not change, such as a healthy monitor.
 
-        It is first due in ``first`` ms. It costs nothing while the machine of its node, the network and the disks
-        remain the same values (with ``wide``, all machines). When one of them is replaced, the event is put on the
-        agenda for the next time at which it would have been due. Its handler makes it dormant again by calling this
-        method. Returns its number for :meth:`cancel`.
+        It is due after ``first`` ms and then every ``period`` ms, but is skipped while its node's machine (with
+        ``wide``, every machine), the network and the disks are unchanged. After a change it is queued for its
+        next due time, and its handler can call this method again. Return its number for :meth:`cancel`.
         """
         self._number += 1
         event = ScheduledEvent(self.time + first, self._number, node, data, period, wide)
@@ -136,7 +134,7 @@ class MutableWorld:
         return self._number
 
     def wake_dormant(self, node: str = "") -> None:
-        """Put the dormant events of a node (without one, of all nodes) on the agenda for the next time they are due."""
+        """Queue the dormant events of a node (by default, of all nodes) for their next due time."""
         for number, event in list(self._dormant.items()):
             if not node or event.node == node:
                 self._wake(number, event)
@@ -170,17 +168,14 @@ class MutableWorld:
     # -- time -------------------------------------------------------------------------------------------------------
 
     def peek_time(self) -> int | None:
-        """The time (ms since the start) at which the next event is due; None if the agenda is empty.
-
-        Dormant events do not count, unless what they depend on has changed.
-        """
+        """Return the time of the next event in ms, or None. Dormant events count only after a relevant change."""
         self._wake_changed()
         while self._agenda and self._agenda[0].number in self._cancelled:
             self._cancelled.discard(heapq.heappop(self._agenda).number)
         return self._agenda[0].time if self._agenda else None
 
     def step(self) -> bool:
-        """Advance the time to the next event and play it; False if there is none."""
+        """Advance to the next event and run it; return False if there is none."""
         due = self.peek_time()
         if due is None:
             return False
@@ -191,9 +186,9 @@ class MutableWorld:
         return True
 
     def run_until(self, time: int) -> None:
-        """Play all events that are due up to and including ``time`` (ms since the start), and advance the time to it.
+        """Run all events due up to and including ``time`` (ms), and advance the clock to it.
 
-        Raises Interrupted, between two events, when the budget of the input is used up.
+        Raise BudgetExceeded between two events if the input's budget is exhausted.
         """
         if time > _LAST:
             raise BudgetExceeded
@@ -202,7 +197,7 @@ class MutableWorld:
         self.time = max(self.time, time)
 
     def wait(self, milliseconds: int) -> None:
-        """Let so many ms of simulated time pass."""
+        """Advance simulated time by a duration in ms."""
         self.run_until(self.time + milliseconds)
 
     def _dispatch(self, event: ScheduledEvent[object]) -> None:
@@ -213,5 +208,5 @@ class MutableWorld:
     # -- history ----------------------------------------------------------------------------------------------------
 
     def record(self, record: EventRecord) -> None:
-        """Add a record of something visible to the history."""
+        """Append a record of an observable event to the history."""
         self.records.append(record)

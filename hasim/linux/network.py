@@ -1,7 +1,7 @@
-"""The network between the machines, and the faults that a learner has put into it.
+"""The immutable state of the network, including injected faults.
 
-One switch joins all machines and all other hosts (the gateway, ping targets); a second one may join the machines once
-more. Faults are kept as plain sets, so a network is a small frozen value.
+One switch connects all machines and external hosts (the gateway, ping targets). An optional second switch
+provides a redundant link between the machines.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class Network:
     """A further switch with cables and faults of its own, which only joins the machines."""
 
     def get_carrier(self, machine: str) -> str:
-        """The machine whose cable a machine uses: its host if it is a virtual one, else itself."""
+        """Return the machine whose cable is used: the host for a virtual machine, otherwise the machine itself."""
         return self.carriers.get(machine, machine)
 
     @property
@@ -49,18 +49,18 @@ class Network:
         return (self,) if self.second is None else (self, self.second)
 
     def get_link_for(self, address: str) -> Network:
-        """The network that an address belongs to: the second one for those in its range."""
+        """Return the network that an address belongs to: the second one for those in its range."""
         if self.second is None:
             return self
         own = next(iter(self.second.addresses.values()))
         return self.second if ip_address(address) in ip_network(f"{own}/{self.second.prefix}", strict=False) else self
 
     def find_machine_name(self, address: str) -> str:
-        """The machine that has this permanent address, or "" if none has it."""
+        """Return the machine that has this permanent address, or "" if none has it."""
         return next((name for name, own in self.addresses.items() if own == address), "")
 
     def is_connected(self, one: str, other: str) -> bool:
-        """Whether packets can pass between two machines' interfaces. Whether the machines are on is not considered."""
+        """Return whether packets can pass between two machines, regardless of their power state."""
         hosts = self.get_carrier(one), self.get_carrier(other)
         pairs = [(one, other)] + ([hosts] if hosts[0] != hosts[1] else [])
         return all(self._open(*pair) for pair in dict.fromkeys(pairs))
@@ -71,21 +71,21 @@ class Network:
         return not {(one, self.addresses[other]), (other, self.addresses[one])} & self.unreachable
 
     def is_host_reachable(self, machine: str, address: str) -> bool:
-        """Whether a host that is not a machine of the cluster answers ``machine``."""
+        """Return whether an external host responds to ``machine``."""
         on_the_way = {machine, self.get_carrier(machine)}
         return (
             address in self.hosts
             and address not in self.down
             and not on_the_way & self.unplugged
-            and not any((each, address) in self.unreachable for each in on_the_way)
+            and not any((hop, address) in self.unreachable for hop in on_the_way)
         )
 
     def unplug(self, machine: str) -> Network:
-        """Pull out the machine's only network cable."""
+        """Unplug the machine's network cable."""
         return replace(self, unplugged=self.unplugged | {machine})
 
     def plug(self, machine: str) -> Network:
-        """Put the machine's cable back in."""
+        """Reconnect the machine's network cable."""
         return replace(self, unplugged=self.unplugged - {machine})
 
     def cut(self, one: str, other: str) -> Network:
@@ -105,9 +105,9 @@ class Network:
         return replace(self, unreachable=self.unreachable - {(machine, address)})
 
     def switch_off(self, address: str) -> Network:
-        """Switch off a host that is not a machine of the cluster."""
+        """Power off an external host."""
         return replace(self, down=self.down | {address})
 
     def switch_on(self, address: str) -> Network:
-        """Switch such a host on again."""
+        """Power on an external host."""
         return replace(self, down=self.down - {address})

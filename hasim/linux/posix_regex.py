@@ -1,11 +1,10 @@
-"""POSIX regular expressions, matched in time proportional to the length of the text.
+"""POSIX regular expressions with leftmost-longest matching in linear time.
 
-A pattern is compiled into instructions, which are run as an automaton: all that are active advance together by one
-character, and the transitions are cached. So no pattern takes exponential time. Only patterns with back references are
-matched by backtracking. As in POSIX, the leftmost match is taken, and the longest of those.
+A pattern is compiled to NFA instructions and run as a lazily built DFA. Only patterns with back references use
+backtracking.
 
-The callback `count` receives the amount of work that is done and may stop the matching by raising an exception. Without
-it, patterns with back references are rejected.
+The callback `count` receives the amount of work done and can abort matching by raising an exception. Without it,
+patterns with back references are rejected.
 """
 
 from __future__ import annotations
@@ -44,7 +43,7 @@ _STATES = 2_000
 
 
 def _uncounted(work: int) -> None:
-    """The default `count`, which ignores the work: without back references it is proportional to the text."""
+    """Return the default `count`, which ignores the work: without back references it is proportional to the text."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,19 +67,19 @@ class RegexMatch:
         return self.spans[1]
 
     def group(self, number: int = 0) -> str:
-        """The text that a group matched, "" if it took no part; group 0 is the whole match."""
+        """Return the text that a group matched, "" if it took no part; group 0 is the whole match."""
         start, end = self.spans[2 * number : 2 * number + 2]
         return self.text[start:end] if start >= 0 else ""
 
     def groups(self) -> tuple[str, ...]:
-        """The texts of the whole match and of each group."""
+        """Return the texts of the whole match and of each group."""
         return tuple(self.group(number) for number in range(len(self.spans) // 2))
 
 
 def compile_pattern(
     text: str, grammar: RegexSyntax = EXTENDED, *, ignore_case: bool = False, count: Count = _uncounted
 ) -> PosixRegex:
-    """Compile a regular expression; raises PatternError, with the C library's message, if it is invalid.
+    """Compile a regular expression; raise PatternError, with the C library's message, if it is invalid.
 
     >>> compile_pattern("^(web|db)-([0-9]+)$").search("db-12").groups()
     ('db-12', 'db', '12')
@@ -107,23 +106,23 @@ class PosixRegex:
         self._ways: dict[tuple[int, tuple[str, str]], tuple[tuple[int, frozenset[int]], ...]] = {}
 
     def is_found_in(self, text: str) -> bool:
-        """Whether the pattern matches anywhere in the text."""
+        """Return whether the pattern matches anywhere in the text."""
         if self._plain or self._refers:
             return self.search(text) is not None
         return next(self._anywhere.ends(text, 0), None) is not None
 
     def find_ends(self, text: str, start: int = 0) -> Iterator[int]:
-        """The ends of all matches that start at `start`, the shortest first."""
+        """Return the ends of all matches that start at `start`, the shortest first."""
         if self._refers:
             return iter(sorted({match.end for match in self._try_paths(text, start)}))
         return self._here.ends(text, start)
 
     def is_full_match(self, text: str, start: int = 0) -> bool:
-        """Whether the pattern matches the text from `start` to its end."""
+        """Return whether the pattern matches the text from `start` to its end."""
         return any(end == len(text) for end in self.find_ends(text, start))
 
     def search(self, text: str, start: int = 0) -> RegexMatch | None:
-        """The first match that starts at `start` or later, or None."""
+        """Return the first match that starts at `start` or later, or None."""
         if start > len(text):
             return None
         if self._plain:
@@ -132,9 +131,9 @@ class PosixRegex:
             return RegexMatch(text, (place, place + len(self._plain))) if place >= 0 else None
         if self._refers:
             for place in range(start, len(text) + 1):
-                found = max(self._try_paths(text, place), key=lambda match: match.end, default=None)
-                if found is not None:
-                    return found
+                match = max(self._try_paths(text, place), key=lambda match: match.end, default=None)
+                if match is not None:
+                    return match
             return None
         if next(self._anywhere.ends(text, start), None) is None:
             return None
@@ -146,7 +145,7 @@ class PosixRegex:
         return None
 
     def find_all(self, text: str) -> Iterator[RegexMatch]:
-        """All matches, which do not overlap; an empty one directly after another match is left out."""
+        """Yield all non-overlapping matches, skipping an empty match directly after another."""
         place, last = 0, -1
         while place <= len(text):
             match = self.search(text, place)
@@ -159,7 +158,7 @@ class PosixRegex:
             yield match
 
     def replace(self, text: str, replacement: Callable[[RegexMatch], str], most: int = 0) -> tuple[str, int]:
-        """The text with its matches replaced (at most `most` of them, all for 0), and the number of replacements."""
+        """Replace up to `most` matches (0 for all); return the new text and the number of replacements."""
         pieces, place, done = [], 0, 0
         for match in self.find_all(text):
             pieces += [text[place : match.start], replacement(match)]
@@ -169,7 +168,7 @@ class PosixRegex:
         return "".join([*pieces, text[place:]]), done
 
     def _marks(self, text: str, start: int, end: int) -> tuple[int, ...]:
-        """The spans of the whole match from `start` to `end` and of its groups, with greedy repetitions."""
+        """Return the spans of the whole match from `start` to `end` and of its groups, with greedy repetitions."""
         threads: dict[int, tuple[int, ...]] = {}
         self._follow(threads, 0, (-1,) * (2 * self.groups + 2), text, start)
         for place in range(start, end):
@@ -186,8 +185,8 @@ class PosixRegex:
     def _follow(
         self, threads: dict[int, tuple[int, ...]], number: int, marks: tuple[int, ...], text: str, place: int
     ) -> None:
-        """Add the instructions reachable from one without taking a character, except those that were reached before."""
-        edges = _kind(text, place), "" if place == len(text) else "w" if _is_word(text[place]) else "-"
+        """Add the unvisited instructions in the epsilon closure of an instruction."""
+        edges = _classify_character(text, place), "" if place == len(text) else "w" if _is_word(text[place]) else "-"
         ways = self._ways.get((number, edges))
         if ways is None:
             ways = self._ways[number, edges] = self._reached(number, edges)
@@ -196,11 +195,11 @@ class PosixRegex:
                 threads[target] = tuple(place if n in changed else m for n, m in enumerate(marks)) if changed else marks
 
     def _reached(self, number: int, edges: tuple[str, str]) -> tuple[tuple[int, frozenset[int]], ...]:
-        """The instructions reachable without taking a character, the preferred first, and the marks set on the way.
+        """Return the epsilon closure in order of preference, with the group marks set along each path.
 
-        `edges` are the kinds of the characters before and after the place.
+        `edges` are the character classes before and after the position.
         """
-        found: dict[int, frozenset[int]] = {}
+        closure: dict[int, frozenset[int]] = {}
         seen: set[int] = set()
         waiting = [(number, frozenset[int]())]
         while waiting:
@@ -210,18 +209,18 @@ class PosixRegex:
             seen.add(number)
             step = self._steps[number] if number < len(self._steps) else None
             if step is None or step.takes is not None:
-                found[number] = changed
+                closure[number] = changed
             elif step.targets:
                 waiting += [(number + target, changed) for target in reversed(step.targets)]
             elif step.mark >= 0:
                 waiting.append((number + 1, changed | {step.mark}))
-            elif _holds(step.edge, *edges):
+            elif _is_anchor_match(step.edge, *edges):
                 waiting.append((number + 1, changed))
         self._count(len(seen))
-        return tuple(found.items())
+        return tuple(closure.items())
 
     def _try_paths(self, text: str, start: int) -> Iterator[RegexMatch]:
-        """All matches at `start` of a pattern with back references, found by backtracking, the greediest first."""
+        """Find all matches at `start` by backtracking, greediest first."""
         waiting = [(0, start, (-1,) * (2 * self.groups + 2))]
         seen = set()
         while waiting:
@@ -243,7 +242,9 @@ class PosixRegex:
                 if marks[2 * step.back + 1] >= 0 and text.startswith(wanted, place):
                     waiting.append((number + 1, place + len(wanted), marks))
             elif step.takes is None:
-                if _holds(step.edge, _kind(text, place), _kind(text[place : place + 1], 1)):
+                if _is_anchor_match(
+                    step.edge, _classify_character(text, place), _classify_character(text[place : place + 1], 1)
+                ):
                     waiting.append((number + 1, place, marks))
             elif place < len(text) and step.takes(text[place]):
                 waiting.append((number + 1, place + 1, marks))
@@ -267,7 +268,7 @@ class _State:
 
 
 class _Automaton:
-    """Runs all instructions over a text at once; with `anywhere` a match may start at every character."""
+    """A lazily built DFA. With `anywhere`, a match may start at any position."""
 
     def __init__(self, steps: tuple[RegexInstruction, ...], count: Count, *, anywhere: bool) -> None:
         self._steps = steps
@@ -276,8 +277,8 @@ class _Automaton:
         self._states: dict[tuple[frozenset[int], str], _State] = {}
 
     def ends(self, text: str, start: int) -> Iterator[int]:
-        """The positions at which a match ends that starts at `start` (with `anywhere`, at `start` or later)."""
-        state = self._state(_FIRST, _kind(text, start))
+        """Return the positions at which a match ends that starts at `start` (with `anywhere`, at `start` or later)."""
+        state = self._state(_FIRST, _classify_character(text, start))
         place = start
         while place <= len(text):
             self._count(1)
@@ -291,8 +292,8 @@ class _Automaton:
                 place += 1
 
     def longest(self, text: str, start: int) -> int:
-        """The end of the longest match that starts at `start`, or -1. The first character rules out most places."""
-        state = self._state(_FIRST, _kind(text, start))
+        """Return the end of the longest match at `start`, or -1."""
+        state = self._state(_FIRST, _classify_character(text, start))
         sign = text[start : start + 1]
         ends, following = state.onward.get(sign) or self._advance(state, sign)
         if following is None:
@@ -300,16 +301,16 @@ class _Automaton:
         return max(self.ends(text, start), default=-1)
 
     def _state(self, kernel: frozenset[int], before: str) -> _State:
-        found = self._states.get((kernel, before))
-        if found is None:
+        state = self._states.get((kernel, before))
+        if state is None:
             if len(self._states) >= _STATES:
                 self._states.clear()
-            found = self._states[kernel, before] = _State(kernel, before)
-        return found
+            state = self._states[kernel, before] = _State(kernel, before)
+        return state
 
     def _advance(self, state: _State, sign: str) -> tuple[bool, _State | None]:
-        """The transition from a state on a character, computed and then cached in the state."""
-        behind = _kind(sign, 1)
+        """Compute and cache the transition from a state on a character."""
+        behind = _classify_character(sign, 1)
         reached: set[int] = set()
         waiting = list(state.kernel)
         while waiting:
@@ -322,7 +323,7 @@ class _Automaton:
                 continue
             if step.targets:
                 waiting += [number + target for target in step.targets]
-            elif step.mark >= 0 or _holds(step.edge, state.before, behind):
+            elif step.mark >= 0 or _is_anchor_match(step.edge, state.before, behind):
                 waiting.append(number + 1)
         self._count(len(reached))
         ends = len(self._steps) in reached
@@ -340,13 +341,13 @@ def _is_word(sign: str) -> bool:
     return sign.isalnum() or sign == "_"
 
 
-def _kind(text: str, place: int) -> str:
-    """The kind of the character before a place: "" for none, "w" for a letter, digit or underscore, else "-"."""
+def _classify_character(text: str, place: int) -> str:
+    """Return the kind of the character before a place: "" for none, "w" for a letter, digit or underscore, else "-"."""
     return "" if place <= 0 or not text else "w" if _is_word(text[place - 1]) else "-"
 
 
-def _holds(edge: str, before: str, behind: str) -> bool:
-    r"""Whether an anchor of this sort matches between two kinds of characters.
+def _is_anchor_match(edge: str, before: str, behind: str) -> bool:
+    r"""Return whether an anchor of this sort matches between two kinds of characters.
 
     `edge` is ``^`` or ``$``, or the letter of ``\b``, ``\B``, ``\<`` or ``\>``.
     """

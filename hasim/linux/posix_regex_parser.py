@@ -1,4 +1,4 @@
-"""Parser for POSIX regular expressions, basic and extended, with the GNU programs' reading of ambiguous ones."""
+"""Parser for basic and extended POSIX regular expressions. Ambiguous syntax is read as GNU tools do."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _CONTROLS = {"n": "\n", "t": "\t", "r": "\r", "f": "\f", "v": "\v", "a": "\a"}
 
 
 class PatternError(ValueError):
-    """The text is not a valid regular expression, or too big a one; ``str()`` gives the C library's message."""
+    """An invalid or oversized regular expression. ``str()`` is the C library's message."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +78,7 @@ class RegexInstruction:
 
 
 def parse_pattern(text: str, grammar: RegexSyntax, ignore_case: bool) -> tuple[tuple[RegexInstruction, ...], int]:
-    """The instructions of an expression and the number of its groups; raises PatternError."""
+    """Return the instructions of an expression and the number of its groups; raise PatternError."""
     parser = _Parser(text, grammar, ignore_case)
     steps = [RegexInstruction(mark=0), *parser.alternatives(), RegexInstruction(mark=1)]
     if parser.place < len(text):
@@ -97,7 +97,7 @@ class _Parser:
         self.depth = 0
 
     def _operator(self) -> str:
-        """The operator at the current place, without the backslash that it has in a basic expression; "" for none."""
+        """Return the operator at the current position, without the backslash of basic syntax, or ""."""
         here, following = self.text[self.place : self.place + 1], self.text[self.place + 1 : self.place + 2]
         if here == "*":
             return here
@@ -159,7 +159,7 @@ class _Parser:
         return result
 
     def _bounds(self, operator: str) -> tuple[int, int | None] | None:
-        """The least and greatest number of repetitions (None: no limit); None for a brace that is no operator."""
+        """Parse the minimum and maximum (None if unbounded) repetitions; return None for a literal brace."""
         if operator != "{":
             self._skip(operator)
             return {"*": (0, None), "+": (1, None), "?": (0, 1)}[operator]
@@ -204,7 +204,7 @@ class _Parser:
         return [RegexInstruction(takes=self._same(operator))]
 
     def _begins(self, start: int) -> bool:
-        """Whether a ``^`` that was just read is an anchor: in a basic expression only at the beginning."""
+        """Return whether a ``^`` that was just read is an anchor: in a basic expression only at the beginning."""
         return not self.grammar.basic or self.place - 1 == start
 
     def _ends(self) -> bool:
@@ -232,7 +232,7 @@ class _Parser:
         return RegexInstruction(takes=self._same(self._control(sign) or sign))
 
     def _control(self, sign: str) -> str:
-        """The control character for an escape whose letter was just read; "" if it is none."""
+        """Return the control character for an escape whose letter was just read, or "" if it is none."""
         if not self.grammar.controls:
             return ""
         number = re.compile("[0-9A-Fa-f]{1,2}").match(self.text, self.place) if sign == "x" else None

@@ -1,9 +1,8 @@
-"""PostgreSQL servers with streaming replication: their processes, their roles, and whose data they have.
+"""PostgreSQL servers with streaming replication.
 
-A data directory keeps the server's state as ``pg_controldata`` tells it, and the history of its data as a list of
-numbers: a promotion begins a new number, and so does the recovery of a primary that has crashed. A standby can follow a
-primary whose history goes on from its own; otherwise it has to be built anew. That a standby lags behind is not
-simulated.
+A data directory stores the state that ``pg_controldata`` reports and a list of timeline numbers. Promotion and
+crash recovery of a primary each start a new timeline. A standby can follow a primary whose history extends its
+own; otherwise it must be rebuilt. Replication lag is not simulated.
 """
 
 from __future__ import annotations
@@ -29,24 +28,24 @@ PRIMARY, STANDBY = "primary", "standby"
 
 
 def get_data_directory(process: Process) -> str:
-    """The data directory in a server's command line."""
-    found = re.search(r"-D\s*(\S+)", process.command)
-    return found[1].rstrip("/") if found else ""
+    """Return the data directory in a server's command line."""
+    match = re.search(r"-D\s*(\S+)", process.command)
+    return match[1].rstrip("/") if match else ""
 
 
 def find_server(machine: Machine, data: str) -> Process | None:
-    """The running server of a data directory."""
-    processes = (one for name in PROGRAMS for one in machine.processes.find_by_name(name))
-    return next((one for one in processes if get_data_directory(one) == data.rstrip("/")), None)
+    """Return the running server of a data directory."""
+    processes = (process for name in PROGRAMS for process in machine.processes.find_by_name(name))
+    return next((process for process in processes if get_data_directory(process) == data.rstrip("/")), None)
 
 
 def read_control(machine: Machine, data: str) -> tuple[str, tuple[int, ...]]:
-    """The state of a data directory and the history of its data; ("", ()) if there is no database."""
+    """Return the state of a data directory and the history of its data; ("", ()) if there is no database."""
     path = f"{data}/{CONTROL}"
     if not machine.files.is_file(path):
         return "", ()
     state, _, numbers = machine.files.read(path).strip().partition("\n")
-    return state, tuple(int(one) for one in numbers.split(","))
+    return state, tuple(int(number) for number in numbers.split(","))
 
 
 def set_control(stage: MutableWorld, node: str, data: str, state: str, history: tuple[int, ...]) -> None:
@@ -57,14 +56,14 @@ def set_control(stage: MutableWorld, node: str, data: str, state: str, history: 
 
 
 def get_role(machine: Machine, data: str) -> str:
-    """The role of the running server of a data directory; "" if none runs."""
+    """Return the role of the running server of a data directory, or "" if none runs."""
     if find_server(machine, data) is None:
         return ""
     return STANDBY if machine.find_file(f"{data}/{SIGNAL}") is not None else PRIMARY
 
 
 def read_settings(machine: Machine, data: str) -> str:
-    """The text of postgresql.conf and of the files that it includes."""
+    """Return the text of postgresql.conf and of the files that it includes."""
     text = machine.files.read(f"{data}/postgresql.conf") if machine.files.is_file(f"{data}/postgresql.conf") else ""
     automatic = f"{data}/postgresql.auto.conf"
     included = re.findall(r"^\s*include(?:_if_exists)?\s*=?\s*'([^']+)'", text, re.MULTILINE)
@@ -73,16 +72,16 @@ def read_settings(machine: Machine, data: str) -> str:
 
 
 def get_primary_conninfo(machine: Machine, data: str) -> str:
-    """The setting primary_conninfo, without its quotes; the last one counts."""
-    found = re.findall(r"^\s*primary_conninfo\s*=?\s*'(.*)'", read_settings(machine, data), re.MULTILINE)
-    return found[-1] if found else ""
+    """Return the last value of primary_conninfo, unquoted."""
+    values = re.findall(r"^\s*primary_conninfo\s*=?\s*'(.*)'", read_settings(machine, data), re.MULTILINE)
+    return values[-1] if values else ""
 
 
 def find_primary(stage: MutableWorld, node: str, data: str) -> str:
-    """The machine from which a standby streams, by the host in its primary_conninfo; "" if it gets nothing."""
+    """Return the machine that a standby streams from, or "" if it is not streaming."""
     machine = stage.machines[node]
-    found = re.search(r"\bhost=([\w.-]+)", get_primary_conninfo(machine, data))
-    address = resolve(stage, node, found[1]) if found else None
+    match = re.search(r"\bhost=([\w.-]+)", get_primary_conninfo(machine, data))
+    address = resolve(stage, node, match[1]) if match else None
     name = find_machine(stage, node, address) if address else ""
     if not name or name == node or get_role(stage.machines[name], data) != PRIMARY:
         return ""
@@ -91,7 +90,7 @@ def find_primary(stage: MutableWorld, node: str, data: str) -> str:
 
 
 def follow(stage: MutableWorld, node: str, data: str) -> str:
-    """Let a standby take over what its primary has; returns the primary's machine, "" if it follows none."""
+    """Replicate from the primary to a standby; return the primary's machine, or "" if there is none."""
     name = find_primary(stage, node, data)
     if name:
         state, _ = read_control(stage.machines[node], data)
@@ -100,22 +99,22 @@ def follow(stage: MutableWorld, node: str, data: str) -> str:
 
 
 def allocate_timeline(stage: MutableWorld, data: str) -> int:
-    """A number that no history of this database has."""
+    """Return an unused timeline number."""
     return (
         max((number for machine in stage.machines.values() for number in read_control(machine, data)[1]), default=0) + 1
     )
 
 
 def promote(stage: MutableWorld, node: str, data: str) -> None:
-    """Make a running standby a primary with a history of its own from now on."""
+    """Promote a running standby and start a new timeline."""
     history = (*read_control(stage.machines[node], data)[1], allocate_timeline(stage, data))
     stage.machines[node] = stage.machines[node].without_file(f"{data}/{SIGNAL}")
     set_control(stage, node, data, IN_PRODUCTION, history)
 
 
 @on(ProcessStarted)
-def _started(stage: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Go on from the state of the data directory; the server ends if there is no database in it."""
+def _on_started(stage: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Resume from the state of the data directory, or exit if it has no database."""
     process = stage.machines[event.node].find_process(event.data.pid) if event.data.name in PROGRAMS else None
     data = get_data_directory(process) if process is not None else ""
     if not data or "pgdata" in (process.data if process is not None else {}):
@@ -132,8 +131,8 @@ def _started(stage: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> None
 
 
 @on(ProcessEnded)
-def _ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Note an orderly end; after a crash the directory still says that the server runs."""
+def _on_ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Record a clean shutdown. After a crash, the directory still shows the server as running."""
     data = get_data_directory(event.data.process) if event.data.name in PROGRAMS else ""
     state, history = read_control(stage.machines[event.node], data) if data else ("", ())
     if state and event.data.outcome.clean:

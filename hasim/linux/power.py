@@ -1,4 +1,4 @@
-"""A machine's power: switching it off and on, booting with its enabled units, and shutting down in order."""
+"""Power control, boot and orderly shutdown of a machine."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ FIRST_PID = 1
 
 
 def power_off(stage: MutableWorld, node: str) -> None:
-    """Cut the power: processes, added addresses and everything in memory are gone. Emits `MachineOff`."""
+    """Cut the power, discarding all volatile state, and emit `MachineOff`."""
     machine = stage.machines[node]
     if machine.power is PowerState.OFF:
         return
@@ -40,7 +40,7 @@ def power_off(stage: MutableWorld, node: str) -> None:
 
 
 def without_power(machine: Machine) -> Machine:
-    """The machine as it is after being switched off: only what is on its disk is kept."""
+    """Return the machine powered off, keeping only what is on disk."""
     history = machine.shell.history
     return replace(
         machine,
@@ -49,15 +49,15 @@ def without_power(machine: Machine) -> Machine:
         units={},
         jobs={},
         loaded={},
-        interfaces=tuple(one.reset() for one in machine.interfaces),
+        interfaces=tuple(interface.reset() for interface in machine.interfaces),
         modules=frozenset(),
-        files=_fresh_run(machine.files, machine.tmpfiles),
+        files=_reset_run_directory(machine.files, machine.tmpfiles),
         shell=LoginShell(history=history),
     )
 
 
-def _fresh_run(files: FileSystem, directories: tuple[str, ...]) -> FileSystem:
-    """The files with an emptied /run, which is in memory, except for the directories that packages need there."""
+def _reset_run_directory(files: FileSystem, directories: tuple[str, ...]) -> FileSystem:
+    """Return the files with /run reset to the directories that packages create at boot."""
     if not files.is_dir("/run"):
         return files
     files = files.remove_tree("/run").put("/run", FileEntry(FileType.DIRECTORY, mode=0o755))
@@ -67,7 +67,7 @@ def _fresh_run(files: FileSystem, directories: tuple[str, ...]) -> FileSystem:
 
 
 def power_on(stage: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
-    """Switch the machine on: it boots, and after ``boot`` ms its enabled units are started. A broken one stays off."""
+    """Power on a machine unless it is broken. Its enabled units start after ``boot`` ms."""
     machine = stage.machines[node]
     if machine.power is PowerState.OFF and not machine.broken:
         stage.machines[node] = replace(machine, power=PowerState.BOOTING)
@@ -75,13 +75,13 @@ def power_on(stage: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
 
 
 def power_reset(stage: MutableWorld, node: str) -> None:
-    """Switch the machine off and on again at once, as the reset button, a kernel panic or a watchdog does."""
+    """Power-cycle a machine, as a reset button, kernel panic or watchdog does."""
     power_off(stage, node)
     power_on(stage, node)
 
 
 def with_kernel(machine: Machine) -> Machine:
-    """The machine just after its kernel has booted: it has process 1, which has read the unit files."""
+    """Return the machine right after kernel boot, with PID 1 running and the unit files loaded."""
     first = Process(FIRST_PID, 0, "systemd", "/usr/lib/systemd/systemd --switched-root --system --deserialize 22")
     return systemd.reload_unit_files(replace(machine, power=PowerState.ON, processes=ProcessTable({1: first})))
 

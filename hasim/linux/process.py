@@ -1,7 +1,7 @@
-"""Processes: the process table of a machine, and what happens when a process starts, gets a signal or ends.
+"""The process table, and process start, signals and exit.
 
-A program is simulated by handlers of `ProcessStarted`, `ProcessSignalled` and `ProcessEnded` that check for its name.
-Signals that a program does not handle have Linux's default effect.
+Programs are simulated by handlers of the events `ProcessStarted`, `ProcessSignalled` and `ProcessEnded` that
+filter by process name. Unhandled signals have their default Linux effect.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class Process:
 
 @dataclass(frozen=True, slots=True)
 class ExitStatus:
-    """How a process ended: by itself with exit ``status``, or by ``signal`` (0: none)."""
+    """How a process ended: with exit code ``status``, or killed by ``signal`` (0 for none)."""
 
     status: int = 0
     signal: int = 0
@@ -74,20 +74,20 @@ class ProcessTable:
     next_pid: int = 1200
 
     def add(self, process: Process) -> ProcessTable:
-        """A copy with one more process; later processes get higher ids."""
+        """Return a copy with one more process; later processes get higher ids."""
         return ProcessTable({**self.by_pid, process.pid: process}, max(self.next_pid, process.pid + 1))
 
     def remove(self, pid: int) -> ProcessTable:
-        """A copy without a process; its children become children of process 1."""
+        """Return a copy without a process; its children become children of process 1."""
         rest = {p: replace(q, parent=1) if q.parent == pid else q for p, q in self.by_pid.items() if p != pid}
         return ProcessTable(rest, self.next_pid)
 
     def find_by_name(self, name: str) -> list[Process]:
-        """The processes with that name, oldest first."""
+        """Return the processes with that name, oldest first."""
         return [process for process in self.by_pid.values() if process.name == name]
 
     def list_children(self, pid: int) -> list[Process]:
-        """The children of the process with that id, oldest first."""
+        """Return the children of the process with that id, oldest first."""
         return [process for process in self.by_pid.values() if process.parent == pid]
 
 
@@ -106,10 +106,9 @@ def spawn(
     unit: str = "",
     data: Mapping[str, Any] = _NOTHING,
 ) -> int:
-    """Start a process on a machine, emit `ProcessStarted`, and return the process id.
+    """Start a process, emit `ProcessStarted` and return the PID.
 
-    Without ``unit`` the process belongs to its parent's service. It may have ended by the time this returns, if a
-    listener ended it.
+    Without ``unit``, the process inherits its parent's unit. A handler may already have ended it on return.
     """
     machine = stage.machines[node]
     above = machine.processes.by_pid.get(parent)
@@ -122,17 +121,17 @@ def spawn(
 
 
 def find_pids(stage: MutableWorld, node: str, name: str) -> list[int]:
-    """The ids of the processes with that name, oldest first."""
+    """Return the ids of the processes with that name, oldest first."""
     return [process.pid for process in stage.machines[node].processes.find_by_name(name)]
 
 
 def finish(stage: MutableWorld, node: str, pid: int, status: int = 0) -> None:
-    """End a process with an exit status, as if by itself. An unknown process id is no error."""
+    """Make a process exit with a status, ignoring an unknown PID."""
     reap(stage, node, pid, ExitStatus(status))
 
 
 def reap(stage: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
-    """Remove a process from the table and emit `ProcessEnded`."""
+    """Remove a process from the table and emit `ProcessEnded` with its exit status."""
     machine = stage.machines[node]
     process = machine.processes.by_pid.get(pid)
     if process is None:
@@ -143,10 +142,10 @@ def reap(stage: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
 
 
 def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
-    """Send a signal to a process; raises ProcessLookupError for an unknown process id.
+    """Send a signal to a process; raise ProcessLookupError for an unknown PID.
 
-    KILL ends any process at once. Other signals are emitted as `ProcessSignalled` to programs in :data:`GRACEFUL`. A
-    stopped process gets its signals when it continues.
+    KILL ends any process immediately. Programs in :data:`GRACEFUL` receive other signals as `ProcessSignalled`
+    events. Signals to a stopped process are delivered when it continues.
     """
     machine = stage.machines[node]
     process = machine.processes.by_pid.get(pid)

@@ -1,7 +1,7 @@
-"""Which machine or other host answers at an address, and connections to it.
+"""Name resolution, reachability and TCP connections between hosts.
 
-If two machines have the same address (in a split cluster), a machine that has it reaches itself, any other the first of
-them that it can reach.
+If an address is duplicated, as in a partitioned cluster, a machine that has it reaches itself. Any other machine
+reaches the first reachable owner.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _SERVICES = {SSH: "ssh", 80: "http", 443: "https"}
 
 
 class ConnectFailure(StrEnum):
-    """Why a connection fails, in the words of connect(2)."""
+    """The reason for a failed connection, worded as by connect(2)."""
 
     REFUSED = "Connection refused"
     NO_ROUTE = "No route to host"
@@ -30,19 +30,19 @@ class ConnectFailure(StrEnum):
 
 
 def is_address(text: str) -> bool:
-    """Whether this is an IPv4 address in dotted numbers."""
+    """Return whether the text is a dotted-decimal IPv4 address."""
     return bool(re.fullmatch(r"\d+(\.\d+){3}", text)) and all(int(part) < 256 for part in text.split("."))
 
 
 def resolve(stage: MutableWorld, node: str, host: str) -> str | None:
-    """The address of a host name by the machine's /etc/hosts; None for an unknown name."""
+    """Return the address of a host name by the machine's /etc/hosts; None for an unknown name."""
     if is_address(host):
         return host
     return lookup_hosts_file(stage, node, host) or ("127.0.0.1" if host in (node, "localhost") else None)
 
 
 def lookup_hosts_file(stage: MutableWorld, node: str, host: str) -> str | None:
-    """The first address that the machine's /etc/hosts has for a name; None if the name is not in it."""
+    """Return the first address that the machine's /etc/hosts has for a name, or None if the name is not in it."""
     files = stage.machines[node].files
     text = files.read("/etc/hosts") if files.is_file("/etc/hosts") else ""
     for line in text.splitlines():
@@ -53,7 +53,7 @@ def lookup_hosts_file(stage: MutableWorld, node: str, host: str) -> str | None:
 
 
 def find_machine(stage: MutableWorld, node: str, address: str) -> str:
-    """The running machine that answers ``node`` at this address, which may be ``node`` itself; "" if there is none."""
+    """Return the running machine that ``node`` reaches at an address (possibly itself), or ""."""
     if address.startswith("127."):
         return node
     holders = [name for name, machine in stage.machines.items() if machine.on and address in machine.addresses]
@@ -74,14 +74,14 @@ def _path_open(stage: MutableWorld, node: str, other: str, address: str) -> bool
 
 
 def can_ping(stage: MutableWorld, node: str, address: str) -> bool:
-    """Whether a ping from ``node`` to the address is answered. firewalld does not matter: it allows pings."""
+    """Return whether ``node`` can ping the address. firewalld always allows pings."""
     if find_machine(stage, node, address):
         return True
     return stage.machines[node].addresses != () and stage.network.is_host_reachable(node, address)
 
 
 def get_source_address(stage: MutableWorld, node: str, address: str) -> str:
-    """The source address of a connection from ``node`` to ``address``."""
+    """Return the source address of a connection from ``node`` to ``address``."""
     if address.startswith("127."):
         return "127.0.0.1"
     own = stage.machines[node].addresses
@@ -89,9 +89,9 @@ def get_source_address(stage: MutableWorld, node: str, address: str) -> str:
 
 
 def connect(stage: MutableWorld, node: str, address: str, port: int) -> str | ConnectFailure:
-    """The machine that a TCP connection reaches, or why the connection fails.
+    """Return the machine that a TCP connection reaches, or the reason for failure.
 
-    A port that firewalld blocks fails with "No route to host". Whether a program listens on the port is not looked at.
+    A port blocked by firewalld gives "No route to host". Whether a program is listening is not checked.
     """
     target = find_machine(stage, node, address)
     if not target:
@@ -105,7 +105,7 @@ def connect(stage: MutableWorld, node: str, address: str, port: int) -> str | Co
 
 
 def connect_ssh(stage: MutableWorld, node: str, address: str) -> str | ConnectFailure:
-    """The machine that ssh from ``node`` to an address reaches, or why it fails: sshd has to run there."""
+    """Return the machine that ssh from ``node`` reaches, or the reason for failure."""
     target = connect(stage, node, address, SSH)
     if isinstance(target, ConnectFailure) or find_pids(stage, target, "sshd"):
         return target
@@ -113,7 +113,7 @@ def connect_ssh(stage: MutableWorld, node: str, address: str) -> str | ConnectFa
 
 
 def http_get(stage: MutableWorld, node: str, address: str, port: int, path: str) -> HttpResponse | ConnectFailure:
-    """The answer to an HTTP GET request from a machine to an address, or why the connection fails."""
+    """Send an HTTP GET request; return the response, or the reason why the connection failed."""
     target = connect(stage, node, address, port)
     if isinstance(target, ConnectFailure):
         return target

@@ -1,7 +1,7 @@
-"""The state of the whole simulation at one moment of simulated time, as a frozen value.
+"""The immutable state of the simulation at one point in simulated time.
 
-An input is applied to a :class:`~hasim.linux.mutable_world.MutableWorld`. Freezing that gives the next world, which
-shares all unchanged parts with the previous one.
+An input is applied to a :class:`~hasim.linux.mutable_world.MutableWorld`. Freezing that gives the next world,
+which shares all unchanged components.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ Data_co = TypeVar("Data_co", covariant=True)
 
 
 class ScheduledEvent(NamedTuple, Generic[Data_co]):
-    """An event on the agenda: at ``time`` (ms since the start) the handlers for the type of ``data`` are called.
+    """A queued event: the handlers for the type of ``data`` are called at ``time`` (ms since the start).
 
-    ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
-    ``period`` (ms) above 0 marks an event that can be dormant: see `MutableWorld.schedule_dormant`.
+    ``number`` identifies the event and breaks ties in scheduling order. A positive ``period`` (ms) marks an event
+    that can be dormant; see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`.
     """
 
     time: int

@@ -1,1 +1,1 @@
-"""What packages install on a machine: the catalogue of packages, unit files and default settings."""
+"""Simulated RPM packages: the catalog, their files and the package manager."""

@@ -1,4 +1,4 @@
-"""Machines for the beginning of a scenario: the base system, installed and booted, and packages added to it."""
+"""Prebuilt machines for the start of a scenario."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def create_bare_server(
     second: str = "",
     now: float = 0.0,
 ) -> Machine:
-    """A booted server without cluster software.
+    """Return a booted server without cluster software.
 
     Apache is installed, firewalld is stopped, SELinux is disabled, and the RPM file of the cluster's repository is in
     /root. ``second`` is its address in a second network, if there is one. ``hosts`` maps the names of all machines to
@@ -57,7 +57,7 @@ def create_bare_server(
 
 @lru_cache(maxsize=8)
 def _base_system(dialect: Dialect, now: float) -> Machine:
-    """The part that is the same on all servers of a generation; it is cached because installing it takes time."""
+    """Build the part that all servers of a dialect share. It is cached because installation is slow."""
     machine = Machine("", dialect, files=_skeleton(now), selinux=SELinuxMode.DISABLED)
     for package in get_catalog(dialect):
         if package.repository == "base" and package.name not in _optional(dialect):
@@ -67,8 +67,8 @@ def _base_system(dialect: Dialect, now: float) -> Machine:
 
 
 def _optional(dialect: Dialect) -> set[str]:
-    """The distribution's packages that are not installed at first: the cluster software."""
-    ours = {each.name for each in get_catalog(dialect) if each.repository == "pacemaker"}
+    """Return the distribution's packages that are not installed at first: the cluster software."""
+    ours = {package.name for package in get_catalog(dialect) if package.repository == "pacemaker"}
     return ours | {PCS, SBD}
 
 
@@ -113,7 +113,7 @@ def _broadcast(numbers: Sequence[int], prefix: int) -> list[int]:
 
 
 def boot_machine(machine: Machine) -> Machine:
-    """The machine an hour after a boot, with its enabled units active, but without simulating the boot."""
+    """Return the machine as it is an hour after boot, without simulating the boot."""
     machine = replace(with_kernel(machine), booted=_BOOTED)
     for name in list_boot_units(machine.files):
         unit = machine.loaded[name]
@@ -131,7 +131,7 @@ def boot_machine(machine: Machine) -> Machine:
 def install(
     machine: Machine, names: Sequence[str] = (REPOSITORY_PACKAGE, *CLUSTER_PACKAGES, PCS, SBD), now: float = 0.0
 ) -> Machine:
-    """The machine with packages installed by name: by default the cluster software from the cluster's own repository.
+    """Return a copy with packages installed by name: by default the cluster software from the cluster's own repository.
 
     pcs and sbd are installed from the distribution, since the cluster's repository does not have them.
     """
@@ -147,11 +147,11 @@ def install(
 
 
 def _find(everything: Sequence[RpmPackage], name: str) -> RpmPackage:
-    return next(each for each in everything if each.name == name)
+    return next(package for package in everything if package.name == name)
 
 
 def _without_distribution(machine: Machine) -> Machine:
-    """The machine with the cluster packages excluded from the distribution's repositories."""
+    """Return a copy with the cluster packages excluded from the distribution's repositories."""
     path = f"{manager.REPOS}/CentOS-Base.repo"
     text = machine.files.read(path)
     line = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"

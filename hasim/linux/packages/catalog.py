@@ -1,4 +1,4 @@
-"""The packages of each generation: the base system, and the cluster software from either repository."""
+"""The packages of each dialect: the base system and the cluster software."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ CLUSTER_PACKAGES = ("pacemaker-all",)
 
 @cache
 def get_catalog(dialect: Dialect) -> tuple[RpmPackage, ...]:
-    """All packages of a generation, installed or not."""
+    """Return all packages of a dialect, installed or not."""
     cluster = [
         p for column, repository in enumerate(("base", "pacemaker")) for p in _cluster(dialect, column, repository)
     ]
@@ -66,8 +66,10 @@ def get_catalog(dialect: Dialect) -> tuple[RpmPackage, ...]:
 
 
 def find_package(dialect: Dialect, name: str, version: str) -> RpmPackage | None:
-    """The package with a name and version, such as those that a machine's `packages` holds; None if there is none."""
-    return next((each for each in get_catalog(dialect) if (each.name, each.version) == (name, version)), None)
+    """Return the package with this name and version, or None."""
+    return next(
+        (package for package in get_catalog(dialect) if (package.name, package.version) == (name, version)), None
+    )
 
 
 # -- the base system -----------------------------------------------------------------------------------------------
@@ -189,7 +191,7 @@ def _httpd(dialect: Dialect) -> RpmPackage:
 
 
 def _cluster(dialect: Dialect, column: int, repository: str) -> list[RpmPackage]:
-    """The cluster packages of the distribution (``column`` 0) or of the cluster's repository (``column`` 1)."""
+    """Return the cluster packages of the distribution (``column`` 0) or of the cluster's repository (``column`` 1)."""
     builders = {
         "pacemaker": _pacemaker,
         "corosync": _corosync,
@@ -369,7 +371,7 @@ def _sbd(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
 
 
 def _repository(dialect: Dialect) -> list[RpmPackage]:
-    """The package that installs the cluster's repository, and the one that requires all packages in it."""
+    """Return the package that installs the cluster's repository, and the one that requires all packages in it."""
     release, _, system = _VERSIONS[dialect]["pacemaker"][1].rpartition(".")
     version = f"{release}.1.{system}"
     repo = RpmPackage(
@@ -394,6 +396,6 @@ def _repository(dialect: Dialect) -> list[RpmPackage]:
 
 
 def get_repository_rpm(dialect: Dialect) -> tuple[str, str]:
-    """The file name and the text of the repository package's RPM file."""
-    package = next(each for each in get_catalog(dialect) if each.name == REPOSITORY_PACKAGE)
+    """Return the file name and the text of the repository package's RPM file."""
+    package = next(candidate for candidate in get_catalog(dialect) if candidate.name == REPOSITORY_PACKAGE)
     return f"{package.full_name}.rpm", format_rpm(package)

@@ -32,11 +32,11 @@ RELEASES = {
     Dialect.V2_1: "CentOS Stream release 9",
     Dialect.V3_0: "CentOS Stream release 10 (Coughlan)",
 }
-"""The release names of the distribution, by generation."""
+"""The release names of the distribution, by dialect."""
 
 
 def render_os_release(release: str) -> str:
-    """The text of /etc/os-release for a release name."""
+    """Return the text of /etc/os-release for a release name."""
     name, _, rest = release.partition(" release ")
     number, _, nick = rest.partition(" ")
     version = number.partition(".")[0]
@@ -123,7 +123,7 @@ HTTPD_MODULES = {
 
 
 def render_load_modules(names: str) -> str:
-    """The LoadModule lines for a list of module names."""
+    """Return the LoadModule lines for a list of module names."""
     return "".join(f"LoadModule {name}_module modules/mod_{name}.so\n" for name in names.split())
 
 
@@ -131,7 +131,7 @@ HTTPD_SYSCONFIG = "# Options for httpd, for example OPTIONS=-DMY_SETTING\nLANG=C
 
 
 def render_pacemaker_sysconfig(dialect: Dialect) -> str:
-    """The text of /etc/sysconfig/pacemaker, with every setting commented out."""
+    """Return the text of /etc/sysconfig/pacemaker, with every setting commented out."""
     log = "/var/log/pacemaker.log" if dialect.logs_with_corosync else "/var/log/pacemaker/pacemaker.log"
     return f"""\
 # Environment of the Pacemaker daemons

@@ -1,7 +1,6 @@
-"""RPM packages and repositories: finding packages, resolving what they require, installing and removing them.
+"""Package lookup, dependency resolution, installation and removal.
 
-The repositories are read from the machine's own files in /etc/yum.repos.d, with their ``exclude=`` and ``enabled=``
-lines, so that editing these has its usual effect.
+Repositories are read from the machine's /etc/yum.repos.d, so editing ``exclude=`` or ``enabled=`` takes effect.
 """
 
 from __future__ import annotations
@@ -67,19 +66,19 @@ class MissingDependencyError(LookupError):
 
 @dataclass(frozen=True, slots=True)
 class InstallTransaction:
-    """The packages that an installation would add: those asked for, and those they require, sorted by name."""
+    """The requested packages of an installation and their dependencies, sorted by name."""
 
     wanted: tuple[RpmPackage, ...]
     needed: tuple[RpmPackage, ...]
 
     @property
     def all(self) -> tuple[RpmPackage, ...]:
-        """All packages, those that others require first."""
+        """All packages, dependencies first."""
         return (*self.needed, *self.wanted)
 
 
 def version_key(version: str) -> tuple[tuple[int, int | str], ...]:
-    """A sort key for versions, in RPM's order: runs of digits are compared as numbers and are newer than letters."""
+    """Return a sort key in RPM's version order: digit runs compare as numbers and are newer than letters."""
     parts = re.findall(r"\d+|[A-Za-z]+", version)
     return tuple((1, int(part)) if part.isdigit() else (0, part) for part in parts)
 
@@ -93,17 +92,19 @@ class YumRepository:
     exclude: tuple[str, ...] = ()
 
     def has_package(self, package: RpmPackage) -> bool:
-        """Whether the repository has the package and does not exclude it."""
-        return package.repository == self.name and not any(fnmatchcase(package.name, each) for each in self.exclude)
+        """Return whether the repository has the package and does not exclude it."""
+        return package.repository == self.name and not any(
+            fnmatchcase(package.name, pattern) for pattern in self.exclude
+        )
 
 
 def list_repositories(files: FileSystem) -> list[YumRepository]:
-    """The repositories in the machine's files; raises ValueError, with yum's message, for an unreadable file."""
-    found: list[YumRepository] = []
+    """Read the machine's repositories; raise ValueError with yum's message for an invalid file."""
+    repositories: list[YumRepository] = []
     for name in files.listdir(REPOS) if files.is_dir(REPOS) else []:
         if name.endswith(".repo"):
-            found += _sections(name, files.read(f"{REPOS}/{name}"))
-    return found
+            repositories += _sections(name, files.read(f"{REPOS}/{name}"))
+    return repositories
 
 
 @lru_cache(maxsize=64)
@@ -114,7 +115,7 @@ def _sections(name: str, text: str) -> tuple[YumRepository, ...]:
     except Error as error:
         first = str(error).splitlines()[0]
         raise ValueError(f"Config error: Error parsing repository file {REPOS}/{name}: {first}") from None
-    return tuple(_section(parser, each) for each in parser.sections())
+    return tuple(_section(parser, section) for section in parser.sections())
 
 
 def _section(parser: ConfigParser, name: str) -> YumRepository:
@@ -124,17 +125,17 @@ def _section(parser: ConfigParser, name: str) -> YumRepository:
 
 
 def find_candidates(machine: Machine, catalog: Sequence[RpmPackage], name: str) -> list[RpmPackage]:
-    """The packages of that name (or full name) that an enabled repository offers, newest first."""
-    enabled = [each for each in list_repositories(machine.files) if each.enabled]
+    """Return the packages with that name (or full name) that an enabled repository offers, newest first."""
+    enabled = [repository for repository in list_repositories(machine.files) if repository.enabled]
     known = (
         package for package in catalog if name in (package.name, f"{package.name}.{package.arch}", package.full_name)
     )
-    offered = [package for package in known if any(each.has_package(package) for each in enabled)]
+    offered = [package for package in known if any(repository.has_package(package) for repository in enabled)]
     return sorted(offered, key=lambda package: version_key(package.version), reverse=True)
 
 
 def resolve(machine: Machine, catalog: Sequence[RpmPackage], wanted: Sequence[RpmPackage]) -> InstallTransaction:
-    """These packages and the newest ones that they require; raises MissingDependency."""
+    """Resolve the dependencies of packages to their newest versions, or raise MissingDependencyError."""
     chosen = {package.name: package for package in wanted}
     queue = list(wanted)
     needed: dict[str, RpmPackage] = {}
@@ -155,7 +156,7 @@ def resolve(machine: Machine, catalog: Sequence[RpmPackage], wanted: Sequence[Rp
 
 
 def add_package(machine: Machine, package: RpmPackage, now: float = 0.0) -> Machine:
-    """The machine with a package's files, links, users and enabled units added. Existing settings files are kept."""
+    """Return a copy with a package installed. Existing configuration files are kept."""
     files = machine.files
     for directory in package.directories:
         files = files.mkdir(directory, now=now, parents=True)
@@ -184,7 +185,7 @@ def _folder(files: FileSystem, path: str, now: float) -> FileSystem:
 
 
 def remove_package(machine: Machine, package: RpmPackage) -> Machine:
-    """The machine without a package. Edited settings files are renamed to ``.rpmsave``."""
+    """Return a copy without a package. Modified configuration files are renamed to ``.rpmsave``."""
     files = machine.files
     for path in (*package.programs, *package.links):
         if files.find(path, follow=False) is not None:
@@ -198,12 +199,12 @@ def remove_package(machine: Machine, package: RpmPackage) -> Machine:
         if files.find(link, follow=False) is not None:
             files = files.remove(link)
     packages = {name: version for name, version in machine.packages.items() if name != package.name}
-    tmpfiles = tuple(each for each in machine.tmpfiles if each not in package.tmpfiles)
+    tmpfiles = tuple(directory for directory in machine.tmpfiles if directory not in package.tmpfiles)
     return replace(machine, files=files, packages=packages, tmpfiles=tmpfiles)
 
 
 def read_rpm(text: str, catalog: Sequence[RpmPackage]) -> RpmPackage | None:
-    """The package in an RPM file; None if the text is not an RPM file or the package is unknown."""
+    """Return the package in an RPM file, or None if the text is not an RPM file or the package is unknown."""
     if not text.startswith(RPM_MARK):
         return None
     name = text[len(RPM_MARK) :].strip()
@@ -211,7 +212,7 @@ def read_rpm(text: str, catalog: Sequence[RpmPackage]) -> RpmPackage | None:
 
 
 def format_rpm(package: RpmPackage) -> str:
-    """The text of a package's simulated RPM file."""
+    """Return the text of a package's simulated RPM file."""
     return f"{RPM_MARK}{package.full_name}\n"
 
 

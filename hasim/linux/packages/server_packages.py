@@ -1,6 +1,6 @@
-"""Packages of what a cluster is often built for: NFS and iSCSI servers, databases, virtual machines, cluster locks.
+"""Packages for common cluster workloads: NFS, iSCSI, databases, virtual machines and cluster locking.
 
-The NFS server is part of the base system; the others are in the repository ``extras`` and have to be installed.
+The NFS server is part of the base system. The others must be installed from the ``extras`` repository.
 """
 
 from __future__ import annotations
@@ -105,7 +105,7 @@ _POSTGRES = "initdb pg_basebackup pg_controldata pg_ctl pg_isready postgres psql
 
 
 def _postgres(name: str, version: str, bindir: str, data: str, unit: str, setup: str) -> RpmPackage:
-    """A PostgreSQL server: the distribution's, or one of those that lie beside it with their version in all names."""
+    """Return a PostgreSQL package: the distribution's, or a parallel-installable one with versioned names."""
     return RpmPackage(
         name,
         version,

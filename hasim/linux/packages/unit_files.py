@@ -20,7 +20,7 @@ StandardError=null
 
 
 def render_corosync(dialect: Dialect) -> str:
-    """corosync.service, with the three lines for a watchdog commented out."""
+    """Return corosync.service, with the watchdog lines commented out."""
     start = _COROSYNC_START.get(dialect, _COROSYNC_START[Dialect.V2_1])
     return f"""\
 [Unit]
@@ -43,7 +43,7 @@ WantedBy=multi-user.target
 
 
 def render_pacemaker(dialect: Dialect) -> str:
-    """pacemaker.service, which requires Corosync and may take half an hour to stop."""
+    """Return pacemaker.service, which requires Corosync and has a stop timeout of 30 minutes."""
     controller = "crmd" if dialect.has_early_daemons else "pacemaker-controld"
     foreground = " -f" if dialect.has_early_daemons else ""
     return f"""\
@@ -117,7 +117,7 @@ RequiredBy=dlm.service
 
 
 def render_pacemaker_remote(program: str) -> str:
-    """pacemaker_remote.service, which needs no Corosync and waits for the cluster when it is stopped."""
+    """Return pacemaker_remote.service, which needs no Corosync and waits for the cluster on stop."""
     return f"""\
 [Unit]
 Description=Pacemaker Remote executor daemon
@@ -169,7 +169,7 @@ WantedBy=multi-user.target
 
 
 def render_daemon(description: str, command: str, *, before: str = "", after: str = "network.target") -> str:
-    """A unit file for a daemon of the base system that does nothing in the simulation."""
+    """Return a unit file for a daemon of the base system that does nothing in the simulation."""
     order = f"Before={before}\n" if before else ""
     return f"""\
 [Unit]
@@ -187,5 +187,5 @@ WantedBy=multi-user.target
 
 
 def render_target(description: str) -> str:
-    """A unit file for a target, which has only a description."""
+    """Return a unit file for a target, which has only a description."""
     return f"[Unit]\nDescription={description}\n"

@@ -1,8 +1,8 @@
-"""The registry of programs: maps the name of each program to the function that implements it.
+"""The registry that maps program names to their implementations.
 
-A program is a function `(context, arguments) -> exit status`, marked with `@program("name")`. Two tables say which
-module each name is in, `hasim.linux.programs.module_index` for the base system and `hasim.tools.PROGRAMS` for the cluster's
-tools, so that a module is imported only when one of its programs is first run.
+A program is a function `(context, arguments) -> exit status`, decorated with `@program("name")`. Its module is
+imported on first use, through `hasim.linux.programs.module_index` for the base system and `hasim.tools.PROGRAMS`
+for the cluster tools.
 """
 
 from __future__ import annotations

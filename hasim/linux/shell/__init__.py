@@ -1,5 +1,5 @@
-"""The shell language: a parser for command lines as typed into bash, and an interpreter that runs them.
+"""A parser and interpreter for a subset of bash.
 
-:mod:`tree` defines the parts of a parsed command line, :mod:`parser` parses a line into them, :mod:`expansion` expands
-words into arguments, and :mod:`interpreter` runs the tree with the node's programs.
+:mod:`parser` turns a command line into the nodes of :mod:`syntax_tree`, :mod:`expansion` expands words into
+arguments, and :mod:`interpreter` runs the tree with the machine's programs.
 """

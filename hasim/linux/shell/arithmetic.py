@@ -30,7 +30,7 @@ def _no_assignment(name: str, value: str) -> None:
 
 
 def evaluate(text: str, variable: Callable[[str], str], assign: Callable[[str, str], None] = _no_assignment) -> int:
-    """The value of an expression.
+    """Return the value of an expression.
 
     ``variable`` returns the text of a variable, where "" counts as 0; ``assign`` is called for assignments in the
     expression. Raises ArithmeticFault.
@@ -39,7 +39,7 @@ def evaluate(text: str, variable: Callable[[str], str], assign: Callable[[str, s
 
 
 def wrap_int64(number: int) -> int:
-    """A number reduced to a signed 64-bit integer, as an overflow does."""
+    """Wrap a number to a signed 64-bit integer."""
     return (number + 2**63) % 2**64 - 2**63
 
 
@@ -59,7 +59,7 @@ class _Evaluator:
         self._read_tokens()
 
     def _read_tokens(self) -> None:
-        """Split the text into tokens; from a character that begins none, the whole rest becomes one invalid token."""
+        """Tokenize the text. Everything from the first invalid character on becomes one invalid token."""
         place = 0
         while match := _TOKEN.match(self.text, place):
             spend()
@@ -71,7 +71,7 @@ class _Evaluator:
             self.starts.append(self.text.index(rest, place))
 
     def _fault(self, reason: str, back: int = 0, *, ended: bool = False) -> ShellArithmeticError:
-        """The error at the current token, or `back` tokens before it; `ended`: show the text only up to there."""
+        """Build the error for the token `back` tokens ago. With `ended`, quote the text only up to there."""
         number = min(max(self.place - back, 0), len(self.starts) - 1)
         start = self.starts[number]
         text = self.text[: start + len(self.tokens[number])] if ended else self.text
@@ -89,7 +89,7 @@ class _Evaluator:
         return token
 
     def value(self) -> int:
-        """The value of the whole text."""
+        """Return the value of the whole text."""
         if not self.tokens:
             return 0
         result = self._list()
@@ -242,7 +242,7 @@ class _Evaluator:
         raise self._fault("syntax error: operand expected", 1)
 
     def _number(self, token: str) -> int:
-        """The value of a decimal, ``0x`` hexadecimal, ``0`` octal or ``base#digits`` number."""
+        """Return the value of a decimal, ``0x`` hexadecimal, ``0`` octal or ``base#digits`` number."""
         if "#" in token:
             written, _, digits = token.partition("#")
             base = int(written[:3])

@@ -1,4 +1,4 @@
-"""The commands that are built into the shell, because they read or change its own state."""
+"""Shell builtins, which read or change the shell's own state."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false
 _NAME = re.compile(r"[A-Za-z_]\w*")
 
 
-def _complain(shell: ShellInterpreter, streams: CommandStreams, text: str, status: int = 1) -> int:
+def _report_error(shell: ShellInterpreter, streams: CommandStreams, text: str, status: int = 1) -> int:
     streams.err(f"{shell.state.name}: {text}\n")
     return status
 
@@ -33,16 +33,16 @@ def _cd(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) 
     state = shell.state
     target = arguments[1] if len(arguments) > 1 else state.variables.get("HOME", "/root")
     if len(arguments) > 2:
-        return _complain(shell, streams, "cd: too many arguments")
+        return _report_error(shell, streams, "cd: too many arguments")
     if target == "-":
         if not state.previous:
-            return _complain(shell, streams, "cd: OLDPWD not set")
+            return _report_error(shell, streams, "cd: OLDPWD not set")
         target = state.previous
         streams.out(target + "\n")
     path = normalize_path(target, state.cwd)
     if not shell.host.tree.is_dir(path):
         reason = "Not a directory" if shell.host.tree.exists(path) else "No such file or directory"
-        return _complain(shell, streams, f"cd: {target}: {reason}")
+        return _report_error(shell, streams, f"cd: {target}: {reason}")
     state.previous, state.cwd = state.cwd, path
     return 0
 
@@ -50,16 +50,16 @@ def _cd(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) 
 @builtin("export", "declare", "typeset")
 def _export(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     state, status = shell.state, 0
-    if any(re.fullmatch(r"-\w*[^xpn\W]\w*", each) for each in arguments[1:]):
+    if any(re.fullmatch(r"-\w*[^xpn\W]\w*", argument) for argument in arguments[1:]):
         raise UnsupportedSyntaxError(" ".join(arguments[:2]))
-    names = [each for each in arguments[1:] if not each.startswith("-")]
+    names = [argument for argument in arguments[1:] if not argument.startswith("-")]
     if not names:
         for name in sorted(state.exported & state.variables.keys()):
             streams.out(f'declare -x {name}="{state.variables[name]}"\n')
-    for each in names:
-        name, equals, value = each.partition("=")
+    for argument in names:
+        name, equals, value = argument.partition("=")
         if not _NAME.fullmatch(name):
-            status = _complain(shell, streams, f"{arguments[0]}: `{each}': not a valid identifier")
+            status = _report_error(shell, streams, f"{arguments[0]}: `{argument}': not a valid identifier")
             continue
         if equals:
             state.variables[name] = value
@@ -71,9 +71,9 @@ def _export(shell: ShellInterpreter, arguments: list[str], streams: CommandStrea
 @builtin("local")
 def _local(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.saved:
-        return _complain(shell, streams, "local: can only be used in a function")
-    for each in arguments[1:]:
-        name, _, value = each.partition("=")
+        return _report_error(shell, streams, "local: can only be used in a function")
+    for argument in arguments[1:]:
+        name, _, value = argument.partition("=")
         shell.saved[-1].setdefault(name, shell.state.variables.get(name))
         shell.state.variables[name] = value
     return 0
@@ -122,13 +122,13 @@ def _switch(options: set[str], sign: str, name: str) -> None:
 @builtin("exit", "logout")
 def _exit(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) > 1 and not re.fullmatch(r"-?\d+", arguments[1]):
-        _complain(shell, streams, f"exit: {arguments[1]}: numeric argument required")
+        _report_error(shell, streams, f"exit: {arguments[1]}: numeric argument required")
         raise ShellExit(2)
     raise ShellExit(int(arguments[1]) & 255 if len(arguments) > 1 else shell.state.status)
 
 
 def _count(arguments: list[str], default: int) -> int:
-    """The number given as the first argument of a builtin, or the default without one."""
+    """Return the number given as the first argument of a builtin, or the default without one."""
     if len(arguments) < 2:
         return default
     if not re.fullmatch(r"-?\d+", arguments[1]):
@@ -139,7 +139,7 @@ def _count(arguments: list[str], default: int) -> int:
 @builtin("return")
 def _return(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.saved and not shell.sourced:
-        return _complain(shell, streams, "return: can only `return' from a function or sourced script", 2)
+        return _report_error(shell, streams, "return: can only `return' from a function or sourced script", 2)
     raise FunctionReturn(_count(arguments, shell.state.status) & 255)
 
 
@@ -147,7 +147,7 @@ def _return(shell: ShellInterpreter, arguments: list[str], streams: CommandStrea
 def _jump(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.loops:
         only = "only meaningful in a `for', `while', or `until' loop"
-        return _complain(shell, streams, f"{arguments[0]}: {only}", 0)
+        return _report_error(shell, streams, f"{arguments[0]}: {only}", 0)
     raise LoopJump(_count(arguments, 1), again=arguments[0] == "continue")
 
 
@@ -168,15 +168,15 @@ def _eval(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams
 @builtin("source", ".")
 def _source(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) < 2:
-        return _complain(shell, streams, f"{arguments[0]}: filename argument required", 2)
+        return _report_error(shell, streams, f"{arguments[0]}: filename argument required", 2)
     name, state = arguments[1], shell.state
     path = shell.find_program(name, executable=False) or normalize_path(name, state.cwd)
     if shell.host.tree.is_dir(path):
-        return _complain(shell, streams, f"{arguments[0]}: {name}: is a directory")
+        return _report_error(shell, streams, f"{arguments[0]}: {name}: is a directory")
     try:
         text = shell.host.tree.read(path)
     except OSError as error:
-        return _complain(shell, streams, f"{name}: {error.strerror}")
+        return _report_error(shell, streams, f"{name}: {error.strerror}")
     positional = state.positional
     if arguments[2:]:
         state.positional = arguments[2:]
@@ -194,14 +194,14 @@ def _source(shell: ShellInterpreter, arguments: list[str], streams: CommandStrea
 @builtin("alias")
 def _alias(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     status, aliases = 0, shell.state.aliases
-    for each in arguments[1:] or sorted(aliases):
-        name, equals, value = each.partition("=")
+    for argument in arguments[1:] or sorted(aliases):
+        name, equals, value = argument.partition("=")
         if equals:
             aliases[name] = value
         elif name in aliases:
             streams.out(f"alias {name}='{aliases[name]}'\n")
         else:
-            status = _complain(shell, streams, f"alias: {name}: not found")
+            status = _report_error(shell, streams, f"alias: {name}: not found")
     return status
 
 
@@ -209,25 +209,25 @@ def _alias(shell: ShellInterpreter, arguments: list[str], streams: CommandStream
 def _unalias(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     for name in arguments[1:]:
         if shell.state.aliases.pop(name, None) is None:
-            return _complain(shell, streams, f"unalias: {name}: not found")
+            return _report_error(shell, streams, f"unalias: {name}: not found")
     return 0
 
 
 @builtin("read")
 def _read(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    names = [each for each in arguments[1:] if not each.startswith("-")] or ["REPLY"]
+    names = [argument for argument in arguments[1:] if not argument.startswith("-")] or ["REPLY"]
     line = streams.stdin.read_line()
-    raw = any(each.startswith("-") and "r" in each for each in arguments[1:])
+    raw = any(argument.startswith("-") and "r" in argument for argument in arguments[1:])
     text = line or "" if raw else re.sub(r"\\(.)", r"\1", line or "")
-    fields = _fields(text, shell.state.variables.get("IFS", " \t\n"), len(names))
+    fields = _split_fields(text, shell.state.variables.get("IFS", " \t\n"), len(names))
     for index, name in enumerate(names):
         shell.state.variables[name] = fields[index] if index < len(fields) else ""
     return 1 if line is None else 0
 
 
-def _fields(text: str, marks: str, count: int) -> list[str]:
-    """A line split into at most ``count`` fields, as by ``read``: the last one gets the rest of the line."""
-    text = text.strip("".join(each for each in marks if each in " \t\n"))
+def _split_fields(text: str, marks: str, count: int) -> list[str]:
+    """Split a line into at most ``count`` fields like ``read``. The last field takes the remainder."""
+    text = text.strip("".join(mark for mark in marks if mark in " \t\n"))
     return re.split(compile_separators(marks), text, maxsplit=count - 1) if count > 1 else [text]
 
 
@@ -240,8 +240,8 @@ def _history(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     return 0
 
 
-def _kind(shell: ShellInterpreter, name: str) -> str:
-    """What a name stands for as the first word of a command, in the words of ``type -t``; "" if it is not found."""
+def _classify_command(shell: ShellInterpreter, name: str) -> str:
+    """Classify a command name like ``type -t``, or return "" if it is not found."""
     if name in shell.state.aliases:
         return "alias"
     if name in RESERVED:
@@ -257,9 +257,9 @@ def _kind(shell: ShellInterpreter, name: str) -> str:
 def _type(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     status, short = 0, arguments[1:2] == ["-t"]
     for name in arguments[2 if short else 1 :]:
-        kind = _kind(shell, name)
+        kind = _classify_command(shell, name)
         if not kind:
-            status = 1 if short else _complain(shell, streams, f"{arguments[0]}: {name}: not found")
+            status = 1 if short else _report_error(shell, streams, f"{arguments[0]}: {name}: not found")
         elif short:
             streams.out(f"{kind}\n")
         elif kind == "alias":
@@ -277,13 +277,13 @@ def _command(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     if words[:1] == ["-V"]:
         return _type(shell, ["command", *words[1:]], streams)
     if words[:1] == ["-v"]:
-        found = [(name, _kind(shell, name)) for name in words[1:]]
-        for name, kind in found:
+        kinds = [(name, _classify_command(shell, name)) for name in words[1:]]
+        for name, kind in kinds:
             if kind == "alias":
                 streams.out(f"alias {name}='{shell.state.aliases[name]}'\n")
             elif kind:
                 streams.out(f"{shell.find_program(name) if kind == 'file' else name}\n")
-        return int(not any(kind for _, kind in found))
+        return int(not any(kind for _, kind in kinds))
     if not words:
         return 0
     return BUILTINS[words[0]](shell, words, streams) if words[0] in BUILTINS else shell.run_external(words, streams)
@@ -300,10 +300,10 @@ def _exec(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams
 def _let(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     value, variables = 0, shell.state.variables
     try:
-        for each in arguments[1:]:
-            value = evaluate(each, lambda name: variables.get(name, ""), variables.__setitem__)
+        for expression in arguments[1:]:
+            value = evaluate(expression, lambda name: variables.get(name, ""), variables.__setitem__)
     except ShellArithmeticError as fault:
-        return _complain(shell, streams, f"let: {fault}")
+        return _report_error(shell, streams, f"let: {fault}")
     return int(value == 0)
 
 
@@ -315,7 +315,7 @@ def _refused(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
 
 @builtin("umask", "wait", "jobs", "hash", "shopt", "ulimit")
 def _ignored(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    """Run builtins that have no visible effect on a simulated machine, which has no background jobs or limits."""
+    """Accept builtins that have no effect here, as background jobs and limits are not simulated."""
     if arguments[0] == "umask" and len(arguments) == 1:
         streams.out("0022\n")
     return 0

@@ -10,7 +10,7 @@ from hasim.linux.shell.word_parser import WordReader
 
 
 class ConditionParser(ShellTokenReader):
-    """Parses conditions by recursive descent, beginning with the operator of the lowest precedence."""
+    """A recursive-descent parser for conditions."""
 
     def parse_or(self) -> Condition:
         """Parse a whole condition: parts joined by ``||``."""
@@ -26,11 +26,11 @@ class ConditionParser(ShellTokenReader):
         return parts[0] if len(parts) == 1 else CompoundCondition("&&", tuple(parts))
 
     def _operator(self, text: str) -> bool:
-        found = self.token.word is None and self.token.text == text
-        if found:
+        matched = self.token.word is None and self.token.text == text
+        if matched:
             self.advance()
             self._skip_newlines()
-        return found
+        return matched
 
     def _negation(self) -> Condition:
         with enter_nested():
@@ -78,6 +78,6 @@ class ConditionParser(ShellTokenReader):
 
 
 def _plain(word: Word) -> str:
-    """A word's text if it is one unquoted literal, else ""."""
+    """Return a word's text if it is one unquoted literal, else ""."""
     part = word[0] if len(word) == 1 else None
     return part.text if isinstance(part, LiteralText) and not part.quoted else ""

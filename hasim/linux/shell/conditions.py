@@ -1,4 +1,4 @@
-"""The tests of ``test``, ``[`` and ``[[`` on files, texts and numbers."""
+"""File, string and integer tests for ``test``, ``[`` and ``[[``."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class NotAnIntegerError(ValueError):
 
 
 def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
-    """The result of a test with one operand: a text for ``-n`` and ``-z``, a file for all others."""
+    """Evaluate a unary test. The operand is a string for ``-n`` and ``-z``, otherwise a path."""
     if operator in ("-n", "-z"):
         return (operand != "") == (operator == "-n")
     entry = tree.find(normalize_path(operand, cwd), follow=operator not in ("-L", "-h")) if operand else None
@@ -39,20 +39,23 @@ def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> b
 
 
 def evaluate_binary(tree: FileSystem, cwd: str, left: str, operator: str, right: str) -> bool:
-    """The result of a test with two operands, which are texts, integers or files whose ages are compared.
-
-    Raises NotANumber if an operand should be an integer and is not.
-    """
+    """Compare two strings, integers or file ages; raise NotAnIntegerError for an invalid integer."""
     if operator in ("=", "==", "!=", "<", ">"):
         results = {"!=": left != right, "<": left < right, ">": left > right}
         return results.get(operator, left == right)
     if operator in ("-nt", "-ot"):
-        times = [tree.find(normalize_path(each, cwd)) for each in (left, right)]
+        times = [tree.find(normalize_path(operand, cwd)) for operand in (left, right)]
         first, second = (entry.mtime if entry else -1.0 for entry in times)
         return first > second if operator == "-nt" else first < second
-    one, two = _number(left), _number(right)
-    results = {"-eq": one == two, "-ne": one != two, "-lt": one < two, "-le": one <= two, "-gt": one > two}
-    return results.get(operator, one >= two)
+    left_number, right_number = _number(left), _number(right)
+    results = {
+        "-eq": left_number == right_number,
+        "-ne": left_number != right_number,
+        "-lt": left_number < right_number,
+        "-le": left_number <= right_number,
+        "-gt": left_number > right_number,
+    }
+    return results.get(operator, left_number >= right_number)
 
 
 def _number(text: str) -> int:

@@ -42,20 +42,20 @@ class WordExpander:
         self.substitute = substitute
 
     def expand_fields(self, words: Iterable[Word]) -> list[str]:
-        """The arguments that result from the words of a command."""
+        """Expand the words of a command into its arguments."""
         result: list[str] = []
         for word in words:
-            for each in _braced(word):
-                for field in self._split(each):
+            for alternative in _expand_word_braces(word):
+                for field in self._split(alternative):
                     result += self._file_names(field)
         return result
 
     def expand_text(self, word: Word) -> str:
-        """The expansion of a word to one text, as in an assignment: without splitting or matching of file names."""
+        """Expand a word without field splitting or globbing, as in an assignment."""
         return "".join(self._value(part) for part in self._with_home(word))
 
     def expand_glob(self, word: Word) -> str:
-        """The expansion of a word to a shell pattern, in which quoted text is matched literally."""
+        """Expand a word to a glob pattern in which quoted text matches literally."""
         pieces = []
         for part in self._with_home(word):
             value = self._value(part)
@@ -63,7 +63,7 @@ class WordExpander:
         return "".join(pieces)
 
     def expand_regex(self, word: Word) -> str:
-        """The expansion of a word to a regular expression, in which quoted text is matched literally."""
+        """Expand a word to a regular expression in which quoted text matches literally."""
         pieces = []
         for part in self._with_home(word):
             value = self._value(part)
@@ -72,16 +72,16 @@ class WordExpander:
 
     def _with_home(self, word: Word) -> Word:
         first = word[0] if word else None
-        found = (
+        match = (
             re.match(r"~([\w.-]*)(?=/|$)", first.text) if isinstance(first, LiteralText) and not first.quoted else None
         )
-        if isinstance(first, LiteralText) and found:
-            home = self._home_of(found[1]) if found[1] else self.state.variables.get("HOME", "/root")
-            return (LiteralText(home + first.text[found.end() :]), *word[1:]) if home else word
+        if isinstance(first, LiteralText) and match:
+            home = self._home_of(match[1]) if match[1] else self.state.variables.get("HOME", "/root")
+            return (LiteralText(home + first.text[match.end() :]), *word[1:]) if home else word
         return word
 
     def _home_of(self, user: str) -> str:
-        """The home directory of a user by /etc/passwd; "" for an unknown one."""
+        """Return the home directory of a user by /etc/passwd; "" for an unknown one."""
         files = self.tree()
         rows = (
             line.split(":") for line in (files.read("/etc/passwd") if files.is_file("/etc/passwd") else "").splitlines()
@@ -89,14 +89,14 @@ class WordExpander:
         return next((row[5] for row in rows if row[0] == user and len(row) > 5), "")
 
     def _split(self, word: Word) -> list[str]:
-        """The fields that a word is split into, still as patterns."""
+        """Return the fields that a word is split into, still as patterns."""
         done: list[str] = []
         current: str | None = None
         for part in self._with_home(word):
             if isinstance(part, LiteralText):
                 current = (current or "") + (globbing.escape(part.text) if part.quoted else part.text)
             elif isinstance(part, ParameterExpansion) and (part.name, part.quoted, part.operator) == ("@", True, ""):
-                pieces = [globbing.escape(each) for each in self.state.positional]
+                pieces = [globbing.escape(argument) for argument in self.state.positional]
                 done, current = _attach(done, current, pieces)
             elif part.quoted:
                 current = (current or "") + globbing.escape(self._value(part))
@@ -122,17 +122,17 @@ class WordExpander:
 
     def _file_names(self, field: str) -> list[str]:
         if globbing.is_pattern(field) and "noglob" not in self.state.options:
-            found = globbing.expand_pathnames(self.tree(), self.state.cwd, field)
-            if found:
-                return found
+            paths = globbing.expand_pathnames(self.tree(), self.state.cwd, field)
+            if paths:
+                return paths
         return [globbing.unescape(field)]
 
     def calculate(self, expression: Word) -> int:
-        """The value of an arithmetic expression, which may assign to variables."""
+        """Evaluate an arithmetic expression, which may assign to variables."""
         return self.evaluate_number(self.expand_text(expression).replace('"', ""))
 
     def evaluate_number(self, text: str) -> int:
-        """The value of a text that is an arithmetic expression."""
+        """Evaluate a string as an arithmetic expression."""
         return evaluate(text, lambda name: self._variable(name) or "", self.state.variables.__setitem__)
 
     # -- values ------------------------------------------------------------------------------------------------
@@ -226,7 +226,7 @@ class WordExpander:
         return value[first:count] if count < 0 else value[first : first + count]
 
     def _replaced(self, part: ParameterExpansion, value: str) -> str:
-        first, second = _halves(part.argument)
+        first, second = _split_at_slash(part.argument)
         old, new = self.expand_glob(first), self.expand_text(second)
         if old[:1] == "#" and part.operator == "/":
             end = max(globbing.compile_glob(old[1:]).find_ends(value), default=-1)
@@ -246,15 +246,15 @@ class WordExpander:
 
 
 def compile_separators(marks: str) -> str:
-    """The regular expression for a field separator, for the characters in IFS: whitespace, or one other character."""
-    blanks = "".join(each for each in marks if each in " \t\n")
-    others = "".join(each for each in marks if each not in " \t\n")
+    """Compile the field separator pattern for IFS: whitespace, or one other character."""
+    blanks = "".join(mark for mark in marks if mark in " \t\n")
+    others = "".join(mark for mark in marks if mark not in " \t\n")
     blank = f"[{re.escape(blanks)}]" if blanks else "(?!)"
     return f"{blank}*[{re.escape(others)}]{blank}*|{blank}+" if others else f"{blank}+"
 
 
-def _halves(word: Word) -> tuple[Word, Word]:
-    """The parts of a word before and after its first unquoted slash."""
+def _split_at_slash(word: Word) -> tuple[Word, Word]:
+    """Return the parts of a word before and after its first unquoted slash."""
     for index, part in enumerate(word):
         if isinstance(part, LiteralText) and not part.quoted and "/" in part.text:
             before, _, behind = part.text.partition("/")
@@ -270,8 +270,8 @@ def _attach(done: list[str], current: str | None, pieces: list[str]) -> tuple[li
     return [*done, *pieces[:-1]], pieces[-1]
 
 
-def _braced(word: Word) -> list[Word]:
-    """The words that brace expansion makes of one word; quoted text and other expansions remain as they are."""
+def _expand_word_braces(word: Word) -> list[Word]:
+    """Apply brace expansion to a word, leaving quoted text and other expansions intact."""
     if not any(isinstance(part, LiteralText) and not part.quoted and "{" in part.text for part in word):
         return [word]
     holes: list[Part] = []
@@ -282,7 +282,7 @@ def _braced(word: Word) -> list[Word]:
         else:
             text += f"{_HOLE}{len(holes)}{_HOLE}"
             holes.append(part)
-    return [_filled(each, holes) for each in globbing.expand_braces(text)]
+    return [_filled(alternative, holes) for alternative in globbing.expand_braces(text)]
 
 
 def _filled(text: str, holes: list[Part]) -> Word:

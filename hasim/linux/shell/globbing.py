@@ -1,4 +1,4 @@
-"""Shell patterns (``*``, ``?`` and ``[...]``) for texts and file names, and brace expansion."""
+"""Glob patterns (``*``, ``?`` and ``[...]``), pathname expansion and brace expansion."""
 
 from __future__ import annotations
 
@@ -14,34 +14,34 @@ _BRACE = 20
 
 
 def escape(text: str) -> str:
-    """A pattern that matches only this text."""
+    """Return a pattern that matches only this text."""
     return re.sub(r"([*?\[\]\\])", r"\\\1", text)
 
 
 def unescape(pattern: str) -> str:
-    """A pattern as plain text, without its escapes: what remains of a word that matches no file."""
+    """Remove the escapes from a pattern, as for a word that matches no file."""
     return re.sub(r"\\(.)", r"\1", pattern, flags=re.DOTALL) if "\\" in pattern else pattern
 
 
 def is_pattern(text: str) -> bool:
-    """Whether the text contains an unescaped ``*``, ``?`` or ``[``."""
+    """Return whether the text contains an unescaped ``*``, ``?`` or ``[``."""
     return bool(re.search(r"[*?\[]", re.sub(r"\\.", "", text, flags=re.DOTALL)))
 
 
 def compile_glob(pattern: str) -> PosixRegex:
-    """A shell pattern compiled for matching."""
+    """Compile a glob pattern."""
     return get_cached(("glob", pattern), lambda: _compile(pattern))
 
 
 def _compile(pattern: str) -> PosixRegex:
     try:
-        return compile_pattern(_expression(pattern), count=spend)
+        return compile_pattern(_to_regex(pattern), count=spend)
     except PatternError:  # an invalid range or class matches nothing
         return compile_pattern("$.")
 
 
-def _expression(pattern: str) -> str:
-    """A shell pattern as an extended regular expression."""
+def _to_regex(pattern: str) -> str:
+    """Convert a glob pattern to an extended regular expression."""
     result: list[str] = []
     place = 0
     while place < len(pattern):
@@ -63,7 +63,7 @@ def _expression(pattern: str) -> str:
 
 
 def escape_regex(text: str) -> str:
-    """An extended regular expression that matches only this text."""
+    """Return an extended regular expression that matches only this text."""
     return re.sub(r"([][\\.*^$+?{}|()])", r"\\\1", text)
 
 
@@ -73,25 +73,25 @@ def _bracket_end(pattern: str, place: int) -> int:
 
 
 def _bracket(inner: str) -> str:
-    """A bracket expression of a regular expression; escaped characters are written as ``[.x.]``."""
+    """Return a bracket expression of a regular expression; escaped characters are written as ``[.x.]``."""
     sign = "^" if inner[:1] in ("!", "^") else ""
     items = re.sub(r"\\(.)", r"[.\1.]", inner[len(sign) :], flags=re.DOTALL)
     return f"[{sign}{items}]"
 
 
 def is_match(pattern: str, text: str) -> bool:
-    """Whether the pattern matches the whole text."""
+    """Return whether the pattern matches the whole text."""
     return compile_glob(pattern).is_full_match(text)
 
 
 def expand_pathnames(files: FileSystem, cwd: str, pattern: str) -> list[str]:
-    """The existing paths that a pattern matches, sorted; names beginning with a dot only if the pattern has the dot."""
+    """Return the sorted paths that match a pattern. Dotfiles match only an explicit dot."""
     absolute = pattern.startswith("/")
-    found = ["/" if absolute else ""]
+    paths = ["/" if absolute else ""]
     parts = [part for part in pattern.split("/") if part]
     for part in parts:
-        found = [path for base in found for path in _matching(files, cwd, base, part)]
-    return sorted(found)
+        paths = [path for base in paths for path in _matching(files, cwd, base, part)]
+    return sorted(paths)
 
 
 def _matching(files: FileSystem, cwd: str, base: str, part: str) -> list[str]:
@@ -108,7 +108,7 @@ def _matching(files: FileSystem, cwd: str, base: str, part: str) -> list[str]:
 
 
 def expand_braces(text: str) -> list[str]:
-    """The texts that brace expansion of ``a{b,c}d`` or ``{1..3}`` gives, also nested; other text is returned alone."""
+    """Expand ``a{b,c}d`` and ``{1..3}``, including nested braces."""
     start = text.find("{")
     while start >= 0:
         spend(1 + len(text) // 100)
@@ -116,16 +116,16 @@ def expand_braces(text: str) -> list[str]:
         choices = _choices(text[start + 1 : end]) if end else None
         if choices is not None and end and text[start - 1 : start] != "$":
             rest = expand_braces(text[end + 1 :])
-            return [each for choice in choices for each in _joined(text[:start], expand_braces(choice), rest)]
+            return [expanded for choice in choices for expanded in _joined(text[:start], expand_braces(choice), rest)]
         start = text.find("{", start + 1)
     return [text]
 
 
 def _joined(before: str, choices: list[str], rest: list[str]) -> Iterator[str]:
-    for each in choices:
+    for choice in choices:
         for tail in rest:
-            spend(_BRACE, len(before) + len(each) + len(tail))
-            yield before + each + tail
+            spend(_BRACE, len(before) + len(choice) + len(tail))
+            yield before + choice + tail
 
 
 def _brace_end(text: str, start: int) -> int:
@@ -138,7 +138,7 @@ def _brace_end(text: str, start: int) -> int:
 
 
 def _alternatives(inner: str) -> list[str]:
-    """The parts between the commas that are not in an inner group."""
+    """Return the parts between the commas that are not in an inner group."""
     parts, depth = [""], 0
     for char in inner:
         depth += (char == "{") - (char == "}")

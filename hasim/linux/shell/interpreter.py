@@ -1,4 +1,4 @@
-"""The interpreter of parsed commands: lists, pipelines, control flow, and the search for programs in PATH."""
+"""Execute parsed commands: lists, pipelines, control flow and PATH lookup."""
 
 from __future__ import annotations
 
@@ -77,12 +77,11 @@ def builtin(*names: str) -> Callable[[Builtin], Builtin]:
 
 @dataclass
 class ShellInterpreter:
-    """A running shell: its state and the machine that it runs on.
+    """A running shell with its state and host machine.
 
-    ``loops`` is the number of loops that are being run, one inside another. While ``guarded`` is not 0, a condition is
-    being run, in which a failure does not end the shell (``set -e``). ``substituted`` is the status of the last command
-    substitution; ``saved`` has, for each running function, the earlier values of its local variables. ``sourced`` is
-    the number of files that are being read by ``source``, one inside another.
+    ``loops`` and ``sourced`` are the nesting depths of loops and of ``source``. ``guarded`` is nonzero inside a
+    condition, where ``set -e`` does not apply. ``substituted`` is the status of the last command substitution.
+    ``saved`` holds, for each active function, the values that its local variables shadow.
     """
 
     host: ShellHost
@@ -141,10 +140,10 @@ class ShellInterpreter:
         if tree.timed:
             if "TIMEFORMAT" in self.state.variables:
                 raise UnsupportedSyntaxError("the variable TIMEFORMAT")
-            streams.err(_times(self.host.now - begun, tree.timed == "-p"))
+            streams.err(_format_times(self.host.now - begun, tree.timed == "-p"))
 
     def _piped(self, tree: Pipeline, streams: CommandStreams) -> int:
-        """Run each command of a pipeline in a subshell, one after the other; each reads what the one before wrote."""
+        """Run the commands of a pipeline sequentially in subshells, passing each one's output to the next."""
         status, stdin = 0, streams.stdin
         failed = 0
         for index, command in enumerate(tree.commands):
@@ -162,7 +161,7 @@ class ShellInterpreter:
     def run_subshell(self, body: Callable[[ShellInterpreter, CommandStreams], int], streams: CommandStreams) -> int:
         """Run a function with a copy of this shell and return the exit status."""
         inner = ShellInterpreter(self.host, self.state.copy(), self.loops, self.guarded)
-        inner.saved, inner.sourced = [dict(each) for each in self.saved], self.sourced
+        inner.saved, inner.sourced = [dict(frame) for frame in self.saved], self.sourced
         try:
             return body(inner, streams)
         except (ShellExit, FunctionReturn) as end:
@@ -171,7 +170,7 @@ class ShellInterpreter:
             return 0
 
     def substitute(self, body: CommandList, streams: CommandStreams) -> str:
-        """The standard output of commands, for ``$(...)``."""
+        """Return the standard output of commands, for ``$(...)``."""
         pieces: list[str] = []
         status = self.run_subshell(lambda inner, s: inner.run_sequence(body, s), streams.with_sink(1, collect(pieces)))
         self.state.status = self.substituted = status
@@ -220,7 +219,7 @@ class ShellInterpreter:
         return self._calculated(lambda: self._counting(tree, streams), streams)
 
     def _calculated(self, command: Callable[[], int], streams: CommandStreams) -> int:
-        """The status of ``((...))``; an expression that cannot be evaluated gives 1 and an error message."""
+        """Return the status of ``((...))``; an expression that cannot be evaluated gives 1 and an error message."""
         try:
             return command()
         except ShellArithmeticError as fault:
@@ -338,9 +337,9 @@ class ShellInterpreter:
         words = self._unaliased(expander.expand_fields(tree.words))
         inner = self._redirected(tree.redirects, streams)
         values = {}
-        for each in tree.assignments:
-            old = self.state.variables.get(each.name, "") if each.append else ""
-            values[each.name] = old + expander.expand_text(each.value)
+        for assignment in tree.assignments:
+            old = self.state.variables.get(assignment.name, "") if assignment.append else ""
+            values[assignment.name] = old + expander.expand_text(assignment.value)
         if not words:
             self.state.variables.update(values)
             return self.substituted
@@ -402,7 +401,7 @@ class ShellInterpreter:
         return self.host.execute(path, words, streams, environment, self.state)
 
     def find_program(self, name: str, *, executable: bool = True) -> str:
-        """The path at which a program (or, for ``source``, any file) is found, through PATH if need be, or ""."""
+        """Return the path of a program (or, for ``source``, any file), searching PATH if needed, or ""."""
         if not name:
             return ""
         folders = self.state.variables.get("PATH", "").split(":")
@@ -417,8 +416,8 @@ class ShellInterpreter:
         return Redirector(self.host, self.state, self._expander(streams)).apply(redirects, streams)
 
 
-def _times(real: float, portable: bool) -> str:
-    """What ``time`` prints for a command that took so many seconds. Programs here wait, and use no processor time."""
+def _format_times(real: float, portable: bool) -> str:
+    """Format the output of ``time``. Simulated programs use no CPU time."""
     form = "{0} {2:.2f}\n" if portable else "{0}\t{1:.0f}m{2:.3f}s\n"
     rows = [("real", real), ("user", 0.0), ("sys", 0.0)]
     return "\n" * (not portable) + "".join(

@@ -1,4 +1,4 @@
-"""Parser from text to a command tree, by recursive descent with one token of look-ahead and bash's error messages."""
+"""A recursive-descent shell parser with one token of lookahead and bash's error messages."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=")
 
 
 def parse(text: str) -> CommandList:
-    """Parse one or more lines into a tree; raises ShellSyntaxError with bash's message."""
+    """Parse one or more lines into a tree; raise ShellSyntaxError with bash's message."""
     return _parse(text, 0, False)[0]
 
 
@@ -72,7 +72,7 @@ class _Parser(ConditionParser):
         super().__init__(text, parse, place)
 
     def skip_blank_lines(self) -> bool:
-        """Skip empty lines; returns False at the end of the text."""
+        """Skip empty lines; return False at the end of the text."""
         self._skip_newlines()
         return bool(self.token.text) or self.token.word is not None
 
@@ -217,7 +217,7 @@ class _Parser(ConditionParser):
         return redirect
 
     def _finished(self, redirect: Redirect) -> Redirect:
-        """A redirection with the text of its here-document, if it has one; the text follows at the end of the line."""
+        """Attach the here-document, if any, to a redirection."""
         if redirect.operator != "<<":
             return redirect
         part = redirect.target[0]
@@ -264,10 +264,10 @@ class _Parser(ConditionParser):
         return ConditionalCommand(condition, self._redirects())
 
     def _redirects(self) -> tuple[Redirect, ...]:
-        found = []
+        redirects = []
         while self.token.word is None and self.token.text in REDIRECTIONS:
-            found.append(self._redirect())
-        return tuple(self._finished(redirect) for redirect in found)
+            redirects.append(self._redirect())
+        return tuple(self._finished(redirect) for redirect in redirects)
 
     def _group(self) -> CommandGroup:
         opening = self.advance()

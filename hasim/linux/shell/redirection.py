@@ -1,4 +1,4 @@
-"""Redirections: connecting a command's file descriptors with files, texts and each other."""
+"""Redirection of file descriptors to files, here-documents and other descriptors."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Redirector:
     expander: WordExpander
 
     def apply(self, redirects: tuple[Redirect, ...], streams: CommandStreams) -> CommandStreams:
-        """The streams after these redirections, applied in order."""
+        """Return the streams after these redirections, applied in order."""
         result = CommandStreams(streams.stdin, dict(streams.sinks))
         for redirect in redirects:
             self._redirect(redirect, result)

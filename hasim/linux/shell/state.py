@@ -1,4 +1,4 @@
-"""The state of a running shell, the streams of its commands, and the interface to the machine it runs on."""
+"""Shell state, command streams and the interface to the host machine."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ NAME = "-bash"
 
 @dataclass
 class InputStream:
-    """An input stream, shared by the commands that read from it: each continues where the one before it stopped."""
+    """An input stream with a read position that is shared between commands."""
 
     text: str = ""
     place: int = 0
 
     def peek(self) -> str:
-        """The rest of the text, without reading it."""
+        """Return the rest of the text, without reading it."""
         return self.text[self.place :]
 
     def read(self) -> str:
@@ -45,7 +45,7 @@ Sink = Callable[[str], None]
 
 
 def collect(pieces: list[str], weight: int = 1) -> Sink:
-    """A sink that appends what is written to a list; each character costs `weight` characters of the input's budget."""
+    """Return a sink that appends to a list, charging `weight` per character to the budget."""
 
     def sink(text: str) -> None:
         spend(1, weight * len(text))
@@ -56,7 +56,7 @@ def collect(pieces: list[str], weight: int = 1) -> Sink:
 
 @dataclass
 class CommandStreams:
-    """The streams of a command: ``stdin``, and a function for each file descriptor to which text can be written."""
+    """The ``stdin`` of a command, and a write function for each output file descriptor."""
 
     stdin: InputStream
     sinks: dict[int, Sink]
@@ -72,7 +72,7 @@ class CommandStreams:
         return self.sinks.get(2, _nowhere)
 
     def with_sink(self, number: int, sink: Sink) -> CommandStreams:
-        """A copy with one file descriptor replaced."""
+        """Return a copy with one file descriptor replaced."""
         return CommandStreams(self.stdin, {**self.sinks, number: sink})
 
 
@@ -97,7 +97,7 @@ class ShellState:
     status: int = 0
 
     def copy(self) -> ShellState:
-        """A copy for a subshell."""
+        """Return a copy for a subshell."""
         other = copy(self)
         other.variables = dict(self.variables)
         other.exported = set(self.exported)
@@ -108,7 +108,7 @@ class ShellState:
         return other
 
     def build_environment(self) -> dict[str, str]:
-        """The environment variables for a program: the exported ones and PWD."""
+        """Return the environment variables for a program: the exported ones and PWD."""
         inherited = {name: self.variables[name] for name in sorted(self.exported) if name in self.variables}
         return {**inherited, "PWD": self.cwd}
 
@@ -118,14 +118,14 @@ class ShellHost(Protocol):
 
     @property
     def tree(self) -> FileSystem:
-        """The machine's files as they are now."""
+        """The machine's current file system."""
 
     @property
     def now(self) -> float:
         """The simulated time, in seconds."""
 
     def write(self, path: str, text: str, *, append: bool) -> None:
-        """Write to a file; raises OSError if it cannot be written."""
+        """Write to a file; raise OSError if it cannot be written."""
 
     def execute(
         self,
@@ -151,7 +151,7 @@ class LineAborted(ShellExit):
 
 
 class LoopJump(Exception):
-    """``break`` or, with ``again``, ``continue`` leaves so many loops."""
+    """Raised by ``break`` or, with ``again``, ``continue`` to leave a number of loops."""
 
     def __init__(self, levels: int, *, again: bool) -> None:
         super().__init__(levels)

@@ -1,4 +1,4 @@
-"""The nodes of a parsed command line. All are frozen, so that functions can be stored."""
+"""Syntax tree nodes of the shell. They are immutable, so that function definitions can be stored in a world."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Splitting of a command line into operators and words, with one token of look-ahead.
+"""Tokenizer for command lines, with one token of lookahead.
 
-Here-documents are read at the end of the line that has their redirection.
+Here-documents are read at the end of the line that contains their redirection.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class ShellToken:
 
     @property
     def reserved(self) -> str:
-        """The reserved word that the token is, if it is a single unquoted literal; otherwise ""."""
+        """The text of the token if it is a single unquoted literal, otherwise ""."""
         if self.word is not None and len(self.word) == 1:
             part = self.word[0]
             if isinstance(part, LiteralText) and not part.quoted and part.text in RESERVED:
@@ -98,7 +98,7 @@ class ShellTokenReader:
         return token
 
     def make_syntax_error(self) -> ShellSyntaxError:
-        """The error for a current token that is not allowed there, with bash's message."""
+        """Return bash's syntax error for the current token."""
         if not self.token.text and self.token.word is None:
             return ShellSyntaxError("syntax error: unexpected end of file")
         shown = "newline" if self.token.text == "\n" else self.token.text

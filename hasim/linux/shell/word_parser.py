@@ -1,4 +1,4 @@
-"""Reading of one word: quotes, escapes, and expansions that begin with a dollar sign or a backquote."""
+"""Parser for one shell word: quotes, escapes, and ``$`` and backquote expansions."""
 
 from __future__ import annotations
 
@@ -220,7 +220,7 @@ class WordReader:
 
 
 def _joined(parts: list[Part]) -> Word:
-    """The parts as a word, with adjacent literals of the same quoting merged."""
+    """Return the parts as a word, with adjacent literals of the same quoting merged."""
     result: list[Part] = []
     for part in parts:
         last = result[-1] if result else None
@@ -232,7 +232,7 @@ def _joined(parts: list[Part]) -> Word:
 
 
 def find_arithmetic_end(text: str, place: int) -> int | None:
-    """The position of the ``))`` that ends the arithmetic expression at ``place``; None if there is none."""
+    """Return the position of the ``))`` that ends the arithmetic expression at ``place``, or None."""
     depth = 0
     while place < len(text):
         if depth == 0 and text.startswith("))", place):
@@ -245,7 +245,7 @@ def find_arithmetic_end(text: str, place: int) -> int | None:
 
 
 def read_here_document(text: str, place: int, delimiter: str, strip: bool) -> tuple[str, int]:
-    """The text of the here-document that begins at ``place``, and the position of the line after its delimiter.
+    """Return the text of the here-document that begins at ``place``, and the position of the line after its delimiter.
 
     Without the delimiter the text reaches to the end, as in bash (which warns about it in a script).
     """
