@@ -1,6 +1,6 @@
 """The ``%%predict`` cell magic, which asks for a prediction before it runs the cell.
 
-The browser side is in ``labextensions/hasim/page/asking.js``, with a fallback widget for pages without the
+The browser side is in ``labextensions/hasim/page/predict_cells.js``, with a fallback widget for pages without the
 extension.
 """
 

@@ -83,7 +83,7 @@ def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.
 
 @pytest.mark.browser
 def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
-    page, press = journey.page, journey.page.keyboard.toggle
+    page, press = journey.page, journey.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
     journey.lesson("01-failover.ipynb", "en")
     explained = page.get_by_text("That was a failover")
