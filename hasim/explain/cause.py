@@ -1,4 +1,4 @@
-"""A cause: a fact, the nodes on which it matters, and its remedies."""
+"""The data model of causes."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from hasim.i18n import format_list, translate
 
 
 class CauseDepth(IntEnum):
-    """How near a fact is to the root of a problem; the lowest depth is named first."""
+    """The distance of a fact from the root of a problem. Causes with a lower depth are reported first."""
 
     STATE = 0
-    """An event, or a request by somebody: a failure, a missing node, target-role."""
+    """An event or a requested state: a failure, a missing node, target-role."""
     RULE = 1
-    """A setting that keeps a resource away from nodes: a ban, a policy."""
+    """A setting that keeps a resource off nodes: a ban, a policy."""
     RELATION = 2
-    """A deliberate relation between two resources, which does no harm unless the other one has a problem."""
+    """A dependency, which matters only if the other resource has a problem."""
 
 
 @dataclass(frozen=True, slots=True)
 class CauseLink:
-    """How one resource's problem affects another; `key` selects the message (``link.<key>``)."""
+    """A dependency through which one resource's problem affects another. Its message is ``link.<key>``."""
 
     key: str
     resource: str
@@ -33,17 +33,19 @@ class CauseLink:
     """The id of the constraint; "" for the members of a group."""
 
     def describe(self, lang: str) -> str:
-        """The link as part of a sentence."""
+        """Return the link as a clause."""
         return translate(f"link.{self.key}", lang, resource=self.resource, other=self.other)
 
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """One cause; `key` selects its message (``because.<key>``), `fields` has the values.
+    """A fact that affects a resource. Its message is ``because.<key>``, formatted with `fields`.
 
-    `nodes` are the nodes on which it matters, none means everywhere. `edit` removes the cause from a copy of the CIB;
-    `remedies` are changes that a user can make. `through` has the links from the resource in question to the one that
-    the fact is about, `elements` the ids of the elements and options that are evidence.
+    `nodes` is empty if it applies to all nodes. `edit` removes it from a CIB, whereas `remedies` are changes that
+    a
+    user can make. `links` lead from the explained resource to the affected one, and `elements` are the ids and
+    option
+    names to show as evidence.
     """
 
     key: str
@@ -57,21 +59,21 @@ class Cause:
 
     @property
     def identity(self) -> tuple[object, ...]:
-        """A key that is equal for causes that differ only in their nodes or links."""
+        """A key that ignores the nodes and links."""
         return self.key, tuple(sorted(self.fields.items()))
 
     def describe(self, lang: str) -> str:
-        """The fact as part of a sentence."""
+        """Return the fact as a clause."""
         fields = {"count": len(self.nodes), **self.fields}
         return translate(f"because.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: CauseLink) -> Cause:
-        """Return the cause for another resource, to which `link` leads from the present one."""
+        """Return a copy with a link prepended."""
         return replace(self, links=(link, *self.links))
 
 
 def format_names(names: Sequence[str], lang: str) -> str:
-    """Names as text; of more than `MAX_NAMES`, only the first ones and the number of the others."""
+    """Join names, abbreviating lists that are longer than `MAX_NAMES`."""
     shown = list(names) if len(names) <= MAX_NAMES else list(names[: MAX_NAMES - 1])
     more = [translate("answer.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
     return format_list([*shown, *more], lang)
@@ -81,21 +83,21 @@ MAX_NAMES = 4
 
 
 def merge_causes(causes: Iterable[Cause]) -> list[Cause]:
-    """Join causes of the same kind on several nodes into one, in the order in which they were found."""
-    found: dict[tuple[object, ...], Cause] = {}
-    for each in causes:
-        known = found.get(each.identity)
+    """Merge causes that differ only in their nodes, preserving the order."""
+    merged: dict[tuple[object, ...], Cause] = {}
+    for cause in causes:
+        known = merged.get(cause.identity)
         if known is None:
-            found[each.identity] = each
+            merged[cause.identity] = cause
             continue
-        through = min(known.links, each.links, key=len)
-        found[each.identity] = known = replace(known, links=through)
-        if known.nodes and not set(each.nodes) <= set(known.nodes):
-            found[each.identity] = replace(
+        links = min(known.links, cause.links, key=len)
+        merged[cause.identity] = known = replace(known, links=links)
+        if known.nodes and not set(cause.nodes) <= set(known.nodes):
+            merged[cause.identity] = replace(
                 known,
-                nodes=(*known.nodes, *each.nodes),
-                edit=compose_edits(known.edit, each.edit),
-                remedies=tuple(dict.fromkeys((*known.remedies, *each.remedies))),
-                elements=tuple(dict.fromkeys((*known.elements, *each.elements))),
+                nodes=(*known.nodes, *cause.nodes),
+                edit=compose_edits(known.edit, cause.edit),
+                remedies=tuple(dict.fromkeys((*known.remedies, *cause.remedies))),
+                elements=tuple(dict.fromkeys((*known.elements, *cause.elements))),
             )
-    return list(found.values())
+    return list(merged.values())

@@ -1,4 +1,4 @@
-"""Proves causes: removes them from a copy of the CIB, runs the scheduler again, and compares the results."""
+"""Verification of causes by removing them from a copy of the CIB and running the scheduler again."""
 
 from __future__ import annotations
 
@@ -12,14 +12,17 @@ StatePredicate = Callable[[PredictedState], bool]
 """Whether the problem is solved in a state."""
 
 SufficiencyTest = Callable[[Sequence[Cause]], bool]
-"""Whether it is sufficient to remove these causes."""
+"""Tests whether removing these causes solves the problem."""
 
 _WORK_LIMIT = 30_000
 _MIN_RUNS, _MAX_RUNS = 2, 24
 
 
 class CounterfactualRunner:
-    """Predicts a resource's state without given causes, within a limited number of scheduler runs."""
+    """Predicts a resource's state without given causes.
+
+    The number of runs is limited by the cluster size rather than by time, which keeps the results deterministic.
+    """
 
     def __init__(self, scheduler: WhatIfScheduler, baseline: TransitionPrediction, resource: str) -> None:
         self._scheduler, self._resource = scheduler, resource
@@ -36,68 +39,65 @@ class CounterfactualRunner:
         return self._cache.get(key)
 
 
-def prove_causes(suspects: Sequence[Cause], court: CounterfactualRunner, reached: StatePredicate) -> list[Cause]:
-    """The causes without which the wanted state is reached, the true cause first; [] if none can be proven.
+def prove_causes(suspects: Sequence[Cause], runner: CounterfactualRunner, is_resolved: StatePredicate) -> list[Cause]:
+    """Return the causes whose removal solves the problem, most direct first, or [] if there are none.
 
-    Causes that matter on all nodes are tried first; if these are sufficient, no nodes have to be named. Otherwise each
-    group of nodes with the same causes is tried separately, together with the causes that matter on all nodes.
+    Cluster-wide causes are tried first. If they do not suffice, they are tried together with each node's local
+    causes.
     """
-    found = sorted(merge_causes(suspects), key=lambda each: each.depth)
+    ranked = sorted(merge_causes(suspects), key=lambda cause: cause.depth)
 
-    def decides(causes: Sequence[Cause]) -> bool:
-        state = court.predict_without(causes)
-        return state is not None and reached(state)
+    def suffices(causes: Sequence[Cause]) -> bool:
+        state = runner.predict_without(causes)
+        return state is not None and is_resolved(state)
 
-    for most in (CauseDepth.RULE, CauseDepth.RELATION):
-        usable = [each for each in found if each.depth <= most]
-        everywhere = [each for each in usable if not each.nodes]
-        if everywhere and decides(everywhere):
-            return _minimize(everywhere, decides)
+    for max_depth in (CauseDepth.RULE, CauseDepth.RELATION):
+        usable = [cause for cause in ranked if cause.depth <= max_depth]
+        cluster_wide = [cause for cause in usable if not cause.nodes]
+        if cluster_wide and suffices(cluster_wide):
+            return _minimize(cluster_wide, suffices)
         groups = _group_by_nodes(usable)
-        solved = [local for local in groups if decides([*everywhere, *local])]
-        if solved:
-            return _select_necessary(everywhere, solved, decides)
-        if usable and decides(usable):
-            return _minimize(usable, decides)
+        sufficient = [local for local in groups if suffices([*cluster_wide, *local])]
+        if sufficient:
+            return _select_necessary(cluster_wide, sufficient, suffices)
+        if usable and suffices(usable):
+            return _minimize(usable, suffices)
     return []
 
 
 def _select_necessary(
-    everywhere: Sequence[Cause], groups: Sequence[Sequence[Cause]], decides: SufficiencyTest
+    cluster_wide: Sequence[Cause], groups: Sequence[Sequence[Cause]], suffices: SufficiencyTest
 ) -> list[Cause]:
-    """The necessary causes: of those that matter everywhere, and of those of each group of nodes."""
-    needed = _minimize(everywhere, lambda kept: decides([*kept, *groups[0]]))
-    local = [_minimize(group, lambda kept: decides([*needed, *kept])) for group in groups]
-    return deduplicate_causes([*needed, *(each for group in local for each in group)])
+    """Minimize the cluster-wide causes, then each group of local causes."""
+    needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
+    local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
+    return deduplicate_causes([*needed, *(cause for group in local for cause in group)])
 
 
 def deduplicate_causes(causes: Iterable[Cause]) -> list[Cause]:
-    """The causes without repetitions, in order."""
-    return list({each.identity: each for each in causes}.values())
+    """Return one cause per identity, preserving the order."""
+    return list({cause.identity: cause for cause in causes}.values())
 
 
 def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
-    """The local causes of each node, as one group for all nodes with the same ones."""
-    local = [each for each in causes if each.nodes]
-    nodes = dict.fromkeys(node for each in local for node in each.nodes)
-    groups = {tuple(index for index, each in enumerate(local) if node in each.nodes): None for node in nodes}
+    """Return each distinct set of local causes that applies to a node."""
+    local = [cause for cause in causes if cause.nodes]
+    nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
+    groups = {tuple(index for index, cause in enumerate(local) if node in cause.nodes): None for node in nodes}
     return [[local[index] for index in group] for group in groups]
 
 
-def _minimize(causes: Sequence[Cause], decides: SufficiencyTest) -> list[Cause]:
-    """A minimal sufficient subset of the causes, with a preference for the first ones.
+def _minimize(causes: Sequence[Cause], suffices: SufficiencyTest) -> list[Cause]:
+    """Return a minimal sufficient subset, preferring earlier causes. This is QuickXplain (Junker, 2004)."""
 
-    This is the algorithm QuickXplain (Junker, 2004), which divides the causes into halves instead of testing each.
-    """
-
-    def needed(given: list[Cause], among: list[Cause], *, grown: bool) -> list[Cause]:
-        if grown and decides(given):
+    def needed(background: list[Cause], candidates: list[Cause], *, grown: bool) -> list[Cause]:
+        if grown and suffices(background):
             return []
-        if len(among) == 1:
-            return among
-        half = (len(among) + 1) // 2
-        first, second = among[:half], among[half:]
-        later = needed([*given, *first], second, grown=True)
-        return [*needed([*given, *later], first, grown=bool(later)), *later]
+        if len(candidates) == 1:
+            return candidates
+        half = (len(candidates) + 1) // 2
+        first, second = candidates[:half], candidates[half:]
+        later = needed([*background, *first], second, grown=True)
+        return [*needed([*background, *later], first, grown=bool(later)), *later]
 
-    return [] if not causes or decides([]) else needed([], list(causes), grown=False)
+    return [] if not causes or suffices([]) else needed([], list(causes), grown=False)

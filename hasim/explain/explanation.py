@@ -1,4 +1,4 @@
-"""The answer to a question "why?": the cause in one sentence, the evidence and the remedies."""
+"""The result of `Session.why`: a cause, its evidence, and remedies."""
 
 from __future__ import annotations
 
@@ -12,18 +12,44 @@ from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
-"""The maximum length of the causes in the first line, in characters, so that the line can be read at a glance."""
+"""The maximum number of characters that the causes take up in the first line."""
 
 
 @dataclass(frozen=True)
 class Explanation:
-    """Why a resource or a node is in its state.
+    """The reason for the state of a resource or node. ``str()`` gives the full text, with the cause first.
 
-    `situation` selects the message of the first line (``situation.<key>``), `fields` has its values. `primitive` is the
-    configured id of the resource in question, `places` are the nodes on which the cluster believes it to be; `truth` is
-    a sentence about facts that the cluster does not know. If `proven`, the state would be different without the
-    `causes`; if not, they are only possible causes. The evidence and the remedies are computed when they are first
-    used.
+    Attributes
+    ----------
+    subject : str
+        Name of the resource or node.
+    situation : str
+        Identifier of the state, such as "here", "moves", "nowhere" or "blocked".
+    fields : mapping of str to str
+        Values for the message ``situation.<situation>``.
+    causes : tuple of Cause
+        The facts behind the state, most direct first.
+    is_proven : bool
+        False if removing the causes did not change the scheduler's decision, so that they are only likely.
+    notes : tuple of str
+        Additional sentences, such as a planned fencing.
+    lang : str
+        Language of the text.
+    primitive : str
+        Configured id of the explained primitive; empty for a node.
+    nodes : tuple of str
+        The nodes on which the cluster believes the primitive to run.
+    actual_state : str
+        A sentence about facts that the cluster does not know, or "".
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> _ = session.run("node1", "crm -w resource stop web")
+    >>> explanation = session.why("vip")
+    >>> explanation.situation, [cause.key for cause in explanation.causes]
+    ('nowhere', ['target-role'])
     """
 
     subject: str
@@ -41,75 +67,114 @@ class Explanation:
 
     @cached_property
     def evidence(self) -> tuple[str, ...]:
-        """Lines of the configuration and results of operations that show the causes."""
+        """The configuration statements and operation results behind the causes, computed on first use."""
         return self.find_evidence()
 
     @cached_property
     def remedies(self) -> tuple[Remedy, ...]:
-        """The remedies, the best first; each was tried on a copy of the configuration."""
+        """The remedies, most advisable first, computed on first use."""
         return tuple(self.find_remedies())
 
     def with_fencing(self, when: str, reason: str) -> Explanation:
-        """Return the answer about a node with the time and the reason of its fencing."""
+        """Return a copy that mentions the node's last fencing.
+
+        Parameters
+        ----------
+        when : str
+            Formatted time of day.
+        reason : str
+            Why the node was fenced; may be empty.
+
+        Returns
+        -------
+        Explanation
+        """
         key = "truth.fenced" if reason else "truth.fenced.unsaid"
         return replace(self, actual_state=translate(key, self.lang, subject=self.subject, when=when, reason=reason))
 
     def with_history(self, when: str, then: Explanation) -> Explanation:
-        """Return the answer with the time at which the resource came to its node, and the cause that it had `then`.
+        """Return a copy that mentions the earlier causes that placed the resource, if they differ.
 
-        The answer is unchanged if there was no other cause than the present ones.
+        Parameters
+        ----------
+        when : str
+            Formatted time of day of the placement.
+        then : Explanation
+            The explanation at that time.
+
+        Returns
+        -------
+        Explanation
         """
-        known = {each.key for each in self.causes}
-        recovery = [each for each in then.causes if each.key.startswith("recovers")]
-        fresh = [each.describe(self.lang) for each in then.causes if each.key not in known and each not in recovery]
-        if then.situation.startswith("restarts") and not (recovery and "restarted" in known):
-            fresh = [then.fields["reason"]]
-        if not fresh:
+        current = {cause.key for cause in self.causes}
+        recovery = [cause for cause in then.causes if cause.key.startswith("recovers")]
+        earlier = [
+            cause.describe(self.lang) for cause in then.causes if cause.key not in current and cause not in recovery
+        ]
+        if then.situation.startswith("restarts") and not (recovery and "restarted" in current):
+            earlier = [then.fields["reason"]]
+        if not earlier:
             return self
-        causes = translate("why.separator", self.lang).join(fresh[:2])
+        causes = translate("why.separator", self.lang).join(earlier[:2])
         reason = translate("here.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
         return replace(self, fields={**self.fields, "reason": reason})
 
     def with_actual_nodes(self, nodes: Sequence[str]) -> Explanation:
-        """Return the answer with the nodes where the resource really runs, if the cluster believes something else."""
+        """Return a copy that mentions where the resource really runs, if the cluster believes otherwise.
+
+        Parameters
+        ----------
+        nodes : sequence of str
+            The nodes on which it really runs.
+
+        Returns
+        -------
+        Explanation
+        """
         if set(nodes) == set(self.nodes) or self.situation not in ("here", "unmanaged"):
             return self
         key = "truth.elsewhere" if nodes else "truth.nowhere"
-        said = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
-        return replace(self, actual_state=said)
+        sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
+        return replace(self, actual_state=sentence)
 
     @property
     def is_problem(self) -> bool:
-        """Whether the resource or node is not as it should be."""
+        """Whether the resource or node is not in its expected state."""
         return not self.situation.startswith(("here", "moves", "starts", "restarts", "promotes", "node-", "removed"))
 
     @property
     def cause(self) -> str:
         """The cause in one sentence."""
         lang = self.lang
-        told: list[str] = []
-        for each in self.causes:
-            text = each.describe(lang)
-            if told and len(text) + sum(map(len, told)) > MAX_HEADLINE_LENGTH:
+        parts: list[str] = []
+        for cause in self.causes:
+            text = cause.describe(lang)
+            if parts and len(text) + sum(map(len, parts)) > MAX_HEADLINE_LENGTH:
                 break
-            told.append(text)
-        more = len(self.causes) - len(told)
-        told += [translate("answer.more", lang, count=more)] if more else []
-        through = describe_links(self.causes[: len(told)], lang) if sum(map(len, told)) < MAX_HEADLINE_LENGTH else ""
-        causes = translate("why.separator", lang).join([*told, *([through] if through else [])])
-        words = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
-        return join_sentences([words, self.actual_state], lang)
+            parts.append(text)
+        more = len(self.causes) - len(parts)
+        parts += [translate("answer.more", lang, count=more)] if more else []
+        links = describe_links(self.causes[: len(parts)], lang) if sum(map(len, parts)) < MAX_HEADLINE_LENGTH else ""
+        causes = translate("why.separator", lang).join([*parts, *([links] if links else [])])
+        sentence = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
+        return join_sentences([sentence, self.actual_state], lang)
 
     def format_lines(self) -> list[str]:
-        """The whole answer as lines, the cause first."""
-        lang, found = self.lang, [self.cause, *self.notes]
-        found += [] if self.is_proven else [translate("answer.unproven", lang)]
+        """Format the cause, the notes, the evidence and the remedies.
+
+        Returns
+        -------
+        list of str
+            The lines of ``str()``.
+        """
+        lang, lines = self.lang, [self.cause, *self.notes]
+        lines += [] if self.is_proven else [translate("answer.unproven", lang)]
         if self.evidence:
-            found += ["", translate("answer.evidence", lang), *(f"  {line}" for line in self.evidence)]
+            lines += ["", translate("answer.evidence", lang), *(f"  {line}" for line in self.evidence)]
         if self.remedies:
-            found += ["", translate("answer.remedies", lang)]
-            found += [f"  {line}" for each in self.remedies for line in each.format_lines(lang)]
-        return found
+            lines += ["", translate("answer.remedies", lang)]
+            lines += [f"  {line}" for remedy in self.remedies for line in remedy.format_lines(lang)]
+        return lines
 
     def __str__(self) -> str:
         return "\n".join(self.format_lines())
@@ -121,9 +186,9 @@ class Explanation:
 
 
 def describe_links(causes: Iterable[Cause], lang: str) -> str:
-    """How the problems of other resources affect this one, as text; each link appears once."""
-    found: dict[CauseLink, None] = {}
+    """Describe up to three distinct links through which the causes affect the resource."""
+    links: dict[CauseLink, None] = {}
     for cause in causes:
         for link in cause.links:
-            found.setdefault(link)
-    return format_list([each.describe(lang) for each in list(found)[:3]], lang)
+            links.setdefault(link)
+    return format_list([link.describe(lang) for link in list(links)[:3]], lang)

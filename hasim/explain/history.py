@@ -1,4 +1,4 @@
-"""Finds the last change of a resource or node in the records of a session."""
+"""Queries on a session's events for the transition that placed a resource or fenced a node."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 
 @dataclass(frozen=True, slots=True)
 class PastTransition:
-    """Something that happened on `node` at `time` (ms since the start), and the CIB of the decision at `decided`."""
+    """The CIB on which a transition was decided, and when its action completed on `node`."""
 
     node: str
     completed_ms: int
@@ -27,39 +27,39 @@ class PastTransition:
 
 
 def find_last_placement(records: Sequence[EventRecord], resource: str) -> PastTransition | None:
-    """The last start, promotion or migration of a primitive; None if there was none, or no transition before it."""
-    found: EventRecord | None = None
+    """Return the transition that last started, promoted or migrated a primitive, if any."""
+    operation: EventRecord | None = None
     for record in reversed(records):
-        if found is None:
+        if operation is None:
             if not isinstance(record, OperationRecord):
                 continue
             if record.resource.partition(":")[0] == resource and record.operation in PLACEMENT_OPERATIONS:
-                found = record
+                operation = record
         elif isinstance(record, TransitionRecord):
-            return PastTransition(found.node, found.time, record.time, record.cib)
+            return PastTransition(operation.node, operation.time, record.time, record.cib)
     return None
 
 
 def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Iterator[PastTransition]:
-    """The last fencing of the node, once for each of the six decisions before it, the latest first.
+    """Yield the six transitions before a node's last fencing, newest first.
 
-    After a split both partitions make decisions, so the one that led to the fencing may not be the last.
+    During a split both partitions run transitions, so the responsible one may not be the newest.
     """
-    left = 6
-    found: EventRecord | None = None
+    remaining = 6
+    fencing: EventRecord | None = None
     for record in reversed(records):
-        if found is None:
-            found = record if isinstance(record, FenceSuccessRecord) and record.node == node else None
-        elif isinstance(record, TransitionRecord) and left:
-            left -= 1
-            yield PastTransition(node, found.time, record.time, record.cib)
+        if fencing is None:
+            fencing = record if isinstance(record, FenceSuccessRecord) and record.node == node else None
+        elif isinstance(record, TransitionRecord) and remaining:
+            remaining -= 1
+            yield PastTransition(node, fencing.time, record.time, record.cib)
 
 
 def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float, zone: tzinfo) -> frozenset[str]:
-    """The nodes that were as good as the one on which a primitive was last started according to these records.
+    """Return the nodes that tied with the one on which a primitive was last started.
 
-    `start` is when the time of the records begins (epoch seconds). After a split each side decides, so the decision is
-    the last one that chose this node.
+    `start` is the session start in epoch seconds. During a split, the last transition that chose the node is
+    used.
     """
     node = ""
     for record in reversed(records):
@@ -72,16 +72,20 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
                 continue
             if leaf.current_node is None or leaf.current_node.name != node:
-                return frozenset(each.name for each in _find_colocation_root(leaf).equals)
+                return frozenset(node.name for node in _find_colocation_root(leaf).equals)
     return frozenset()
 
 
 def _find_colocation_root(leaf: Primitive) -> Primitive:
-    """The primitive that was placed first of those that have to be where this one is, such as the first of a group."""
-    seen = [leaf]
+    """Follow mandatory colocations to the primitive that was placed first, such as the first of a group."""
+    chain = [leaf]
     while True:
-        bound = (each.primary for each in this_with(seen[-1]) if each.mandatory and each.score > 0)
-        ahead = next((first for each in bound if (first := next(each.leaves(), None)) and first not in seen), None)
-        if ahead is None:
-            return seen[-1]
-        seen.append(ahead)
+        primaries = (
+            colocation.primary for colocation in this_with(chain[-1]) if colocation.mandatory and colocation.score > 0
+        )
+        following = next(
+            (first for primary in primaries if (first := next(primary.leaves(), None)) and first not in chain), None
+        )
+        if following is None:
+            return chain[-1]
+        chain.append(following)

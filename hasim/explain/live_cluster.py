@@ -1,4 +1,4 @@
-"""Explains the state of a world from its configuration, its machines and its records."""
+"""Explanations for a running simulation, which add runtime facts and history to what the CIB shows."""
 
 from __future__ import annotations
 
@@ -18,65 +18,62 @@ from hasim.pacemaker.world import World
 
 
 def explain_subject(world: World, records: Sequence[EventRecord], name: str, lang: str) -> Explanation:
-    """Explain the state of a resource or a node in a world; `records` are all records up to that moment.
-
-    Raises KeyError for an unknown name, or if no node has a running CIB manager.
-    """
+    """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
     node = next(iter(read_statuses(world)), None)
     cib = cib_of(world, node) if node is not None else None
     if cib is None:
         raise KeyError("no node has a configuration now: the cluster is down everywhere")
-    now, known, where = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
+    now, facts, timezone = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
-        return _add_fencing(explain_node(cib, now, name, lang=lang, facts=known, zone=where), world, records)
-    found = explain_resource(cib, now, name, lang=lang, facts=known, zone=where)
-    truth = find_running(world).get(found.primitive)
-    found = found.with_actual_nodes(truth) if truth is not None else found
-    return _add_history(found, world, records) if found.situation == "here" else found
+        return _add_fencing(explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone), world, records)
+    explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
+    actual = find_running(world).get(explanation.primitive)
+    explanation = explanation.with_actual_nodes(actual) if actual is not None else explanation
+    return _add_history(explanation, world, records) if explanation.situation == "here" else explanation
 
 
 def explain_problems(world: World, records: Sequence[EventRecord], lang: str) -> list[Explanation]:
-    """The answers about all resources and nodes that are not as they should be; [] if no CIB manager is running."""
+    """Explain every resource and node that has a problem; [] if no CIB manager is running."""
     node = next(iter(read_statuses(world)), None)
     cib = cib_of(world, node) if node is not None else None
-    seen = read_status(world, node) if node is not None else None
-    if cib is None or seen is None:
+    status = read_status(world, node) if node is not None else None
+    if cib is None or status is None:
         return []
     names = find_problem_resources(cib, int(world.now), zone=get_timezone(world.timezone))
-    names += [name for name, state in seen.nodes.items() if state != "online"]
+    names += [name for name, state in status.nodes.items() if state != "online"]
     return [explain_subject(world, records, name, lang) for name in names]
 
 
-def _add_history(found: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Add when the resource came to its node, and the cause that this had, if there was one."""
-    change = find_last_placement(records, found.primitive)
-    if change is None or change.decided_ms == 0:
-        return found
+def _add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+    """Add when and why the resource was placed on its node."""
+    transition = find_last_placement(records, explanation.primitive)
+    if transition is None or transition.decided_ms == 0:
+        return explanation
     try:
-        decided, where = _to_epoch(world, change.decided_ms), get_timezone(world.timezone)
-        then = explain_resource(change.cib, decided, found.subject, lang=found.lang, zone=where)
-    except KeyError:  # it had another name then, or did not exist
-        return found
-    return found.with_history(_format_time(world, change.completed_ms), then)
+        decided, timezone = _to_epoch(world, transition.decided_ms), get_timezone(world.timezone)
+        earlier = explain_resource(transition.cib, decided, explanation.subject, lang=explanation.lang, zone=timezone)
+    except KeyError:  # the resource did not exist under this name
+        return explanation
+    return explanation.with_history(_format_time(world, transition.completed_ms), earlier)
 
 
-def _add_fencing(found: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Add when and why the node was last fenced, if it was."""
+def _add_fencing(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+    """Add when and why the node was last fenced."""
     when = reason = ""
-    for change in find_fencing_transitions(records, found.subject):
-        when = _format_time(world, change.completed_ms)
-        decided, where = _to_epoch(world, change.decided_ms), get_timezone(world.timezone)
-        reason = explain_fencing(change.cib, decided, found.subject, found.lang, zone=where)
+    for transition in find_fencing_transitions(records, explanation.subject):
+        when = _format_time(world, transition.completed_ms)
+        decided, timezone = _to_epoch(world, transition.decided_ms), get_timezone(world.timezone)
+        reason = explain_fencing(transition.cib, decided, explanation.subject, explanation.lang, zone=timezone)
         if reason:
             break
-    return found.with_fencing(when, reason) if when else found
+    return explanation.with_fencing(when, reason) if when else explanation
 
 
-def _to_epoch(world: World, moment: int) -> int:
-    """Convert ms since the start to epoch seconds."""
-    return int(world.start + moment / 1000)
+def _to_epoch(world: World, time_ms: int) -> int:
+    """Convert a simulation time to epoch seconds."""
+    return int(world.start + time_ms / 1000)
 
 
-def _format_time(world: World, moment: int) -> str:
-    """The time of day, given in ms since the start."""
-    return f"{datetime.fromtimestamp(world.start + moment / 1000, get_timezone(world.timezone)):%H:%M:%S}"
+def _format_time(world: World, time_ms: int) -> str:
+    """Format a simulation time as a local time of day."""
+    return f"{datetime.fromtimestamp(world.start + time_ms / 1000, get_timezone(world.timezone)):%H:%M:%S}"

@@ -1,4 +1,4 @@
-"""Explains the state of a node: UNCLEAN, offline, in standby, not fenced."""
+"""Explanations for nodes that are unclean, offline, in standby or awaiting fencing."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ def explain_node(
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
-    walk = BlockerSearch(decision, facts)
-    causes = list(walk.find_node_problems(node))
-    remedies = tuple(Remedy((each,), lang=lang) for cause in causes for each in cause.remedies)
+    search = BlockerSearch(decision, facts)
+    causes = list(search.find_node_problems(node))
+    remedies = tuple(Remedy((remedy,), lang=lang) for cause in causes for remedy in cause.remedies)
     notes = _describe_planned_fencing(decision, node, lang)
     if not causes:
         running = [leaf.id for leaf in node.running]
@@ -45,18 +45,24 @@ def explain_node(
 
 
 def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
-    """Why the cluster decided to fence a node, if possible with the failure that led to it; "" if it did not."""
+    """Return why the scheduler decided to fence a node, or "" if it did not."""
     decision = schedule(cib, now, zone=zone)
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:
         return ""
-    failed = [each for each in decision.cluster.failures if each.node.name == name and each.on_fail is OnFail.FENCE]
-    words = [BlockerSearch(decision).failures.blame_operation(each, "failed").describe(lang) for each in failed[:1]]
-    return words[0] if words else describe_reason(rows[0].reason, lang)
+    failed = [
+        failure
+        for failure in decision.cluster.failures
+        if failure.node.name == name and failure.on_fail is OnFail.FENCE
+    ]
+    descriptions = [
+        BlockerSearch(decision).failures.blame_operation(failure, "failed").describe(lang) for failure in failed[:1]
+    ]
+    return descriptions[0] if descriptions else describe_reason(rows[0].reason, lang)
 
 
 def _describe_planned_fencing(decision: Decision, node: Node, lang: str) -> tuple[str, ...]:
-    """Notes about the planned fencing of the node, with its reason."""
+    """Return one note per planned fencing of the node."""
     rows = [row for row in decision.summary.fencing if row.node == node.name]
     return tuple(
         translate("node.to_fence", lang, node=node.name, reason=describe_reason(row.reason, lang)) for row in rows

@@ -1,4 +1,4 @@
-"""Answers questions about resources: `explain_resource` finds the causes of a state, `suggest_remedies` what would change it."""
+"""Explanations and remedies for resources."""
 
 from __future__ import annotations
 
@@ -43,14 +43,14 @@ SITUATIONS = (
     "here",
     "removed",
 )
-"""All situations of resources, the most serious first."""
+"""All situations of a resource, most serious first."""
 HEALTHY_SITUATIONS = ("instance", "here", "removed")
-"""Situations that are no problem; "instance" is a spare instance that has no node."""
+"""Situations that are not problems; "instance" is a spare clone instance without a node."""
 FAILURE_CAUSES = ("restarted", "recovers", "recovers-again")
-"""The causes for which a resource that runs has remedies: its failures."""
+"""The causes for which a running resource has remedies."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
-"""How often to search for further causes behind the ones that were found."""
+"""How many times to look for causes that are masked by those already found."""
 
 
 def explain_resource(
@@ -63,17 +63,47 @@ def explain_resource(
     zone: tzinfo = UTC,
     policy: VersionPolicy = PACEMAKER_3_0,
 ) -> Explanation:
-    """Explain why a resource is where it is, or nowhere, or not promoted. Raises KeyError for an unknown name.
+    """Explain why a resource runs where it does, does not run, or is not promoted.
 
-    For a group, clone or bundle, the answer is about the first member that is not as it should be. `now` is in epoch
-    seconds.
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Resource id. For a group, clone or bundle, the member with the most serious problem is explained.
+    lang : str, default "en"
+        Language of the text.
+    facts : RuntimeFacts, optional
+        Quorum votes and fencing problems, which the CIB does not contain.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules and for times in the text.
+    policy : VersionPolicy, optional
+        How to read the CIB where Pacemaker releases differ. By default, as 3.0 does.
+
+    Returns
+    -------
+    Explanation
+
+    Raises
+    ------
+    KeyError
+        If the resource does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> explain_resource(session.cib(), int(session.timestamp()), "httpd").nodes
+    ('node1',)
     """
     return ResourceExplainer(WhatIfScheduler(cib, now, zone, policy), resource, lang, facts).explain()
 
 
 @dataclass(slots=True)
 class ResourceStatus:
-    """A primitive, its state and situation; `reached` tells of another state whether the problem is solved in it."""
+    """A primitive with its state and situation. `is_resolved` tests whether another state solves the problem."""
 
     leaf: Primitive
     state: PredictedState
@@ -81,10 +111,10 @@ class ResourceStatus:
     is_resolved: StatePredicate
 
 
-def classify_resource(outcome: TransitionPrediction, leaf: Primitive) -> ResourceStatus:
-    """The most serious situation that a primitive is in."""
-    state = outcome.get_state(leaf.configured_id)
-    most, promoted = count_expected_instances(outcome.cluster, [leaf])
+def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> ResourceStatus:
+    """Return the most serious situation of a primitive."""
+    state = prediction.get_state(leaf.configured_id)
+    expected, promoted = count_expected_instances(prediction.cluster, [leaf])
     if leaf.removed:
         return ResourceStatus(leaf, state, "removed", lambda other: False)
     if state.blocked:
@@ -100,7 +130,7 @@ def classify_resource(outcome: TransitionPrediction, leaf: Primitive) -> Resourc
         return ResourceStatus(leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing)
     if promoted and not state.promoted:
         return ResourceStatus(leaf, state, "unpromoted", lambda other: other.promoted)
-    if leaf.assigned is None and len(state.planned) < most and leaf.in_clone is not None:
+    if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
         return ResourceStatus(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
     return ResourceStatus(leaf, state, "here", lambda other: other.planned != state.planned)
 
@@ -108,21 +138,21 @@ def classify_resource(outcome: TransitionPrediction, leaf: Primitive) -> Resourc
 def find_problem_resources(
     cib: Cib, now: int, *, zone: tzinfo = UTC, policy: VersionPolicy = PACEMAKER_3_0
 ) -> list[str]:
-    """For each top-level resource that is not as it should be, the id of the member with the most serious situation."""
-    outcome = TransitionPrediction(schedule(cib, now, zone=zone, policy=policy))
-    found = []
-    for top in outcome.cluster.resources:
-        cases = [
-            classify_resource(outcome, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()
+    """Return the id of the worst member of each top-level resource that has a problem."""
+    prediction = TransitionPrediction(schedule(cib, now, zone=zone, policy=policy))
+    ids = []
+    for top in prediction.cluster.resources:
+        statuses = [
+            classify_resource(prediction, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()
         ]
-        worst = min(cases, key=lambda case: SITUATIONS.index(case.situation), default=None)
+        worst = min(statuses, key=lambda status: SITUATIONS.index(status.situation), default=None)
         if worst is not None and worst.situation not in HEALTHY_SITUATIONS:
-            found.append(worst.leaf.id)
-    return found
+            ids.append(worst.leaf.id)
+    return ids
 
 
 class ResourceExplainer:
-    """A question about one resource, with the scheduler's decision."""
+    """Finds the causes of one resource's state and the remedies for them."""
 
     def __init__(self, scheduler: WhatIfScheduler, resource: str, lang: str, facts: RuntimeFacts) -> None:
         self._scheduler, self._lang, self._facts = scheduler, lang, facts
@@ -135,67 +165,69 @@ class ResourceExplainer:
         self._runner = CounterfactualRunner(scheduler, self._prediction, self._status.leaf.configured_id)
 
     def _select_worst(self, leaves: Sequence[Primitive]) -> ResourceStatus:
-        """The case with the most serious situation; the first one if several are equal."""
-        cases = [
+        """Return the status of the first primitive with the most serious situation."""
+        statuses = [
             classify_resource(self._prediction, leaf)
             for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
         ]
-        cases.reverse()
-        return min(cases, key=lambda case: SITUATIONS.index(case.situation))
+        statuses.reverse()
+        return min(statuses, key=lambda status: SITUATIONS.index(status.situation))
 
-    # -- the answer --
+    # -- explanation --
 
     def explain(self) -> Explanation:
-        """The answer, with the resource's id and its nodes."""
-        own = self._status.leaf.configured_id
-        return replace(self._build_explanation(), primitive=own, nodes=tuple(self._status.state.current))
+        """Return the explanation."""
+        primitive = self._status.leaf.configured_id
+        return replace(self._build_explanation(), primitive=primitive, nodes=tuple(self._status.state.current))
 
     def _build_explanation(self) -> Explanation:
-        case, lang = self._status, self._lang
+        status, lang = self._status, self._lang
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
-        if case.situation == "here":
-            situation, fields, causes = explain_placement(self._decision, case.leaf, case.state, lang)
-            found = tuple(causes)
+        if status.situation == "here":
+            situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang)
+            reasons = tuple(causes)
             return Explanation(
-                case.leaf.name,
+                status.leaf.name,
                 situation,
                 fields,
-                found,
+                reasons,
                 lang=lang,
-                find_evidence=lambda: evidence.find_lines(found, lang),
+                find_evidence=lambda: evidence.find_lines(reasons, lang),
                 find_remedies=lambda: [
-                    Remedy((each,), lang=lang) for one in found if one.key in FAILURE_CAUSES for each in one.remedies
+                    Remedy((change,), lang=lang)
+                    for cause in reasons
+                    if cause.key in FAILURE_CAUSES
+                    for change in cause.remedies
                 ],
             )
-        if case.situation == "removed":
-            return Explanation(case.leaf.name, "removed", lang=lang)
-        causes, sure = self.find_causes()
-        places = case.state.planned if case.situation in ("waiting", "unpromoted") else case.state.current
-        fields = {"nodes": format_list(list(places), lang)}
-        situation = case.situation if causes else f"{case.situation}.unknown"
-        if situation == "stopping" and "stop" not in case.state.tasks:
+        if status.situation == "removed":
+            return Explanation(status.leaf.name, "removed", lang=lang)
+        causes, is_proven = self.find_causes()
+        nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
+        fields = {"nodes": format_list(list(nodes), lang)}
+        situation = status.situation if causes else f"{status.situation}.unknown"
+        if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
-        if situation == "instance" and case.leaf.active_on:
+        if situation == "instance" and status.leaf.active_on:
             situation, fields = (
                 "instance.stops",
-                {"nodes": format_list([node.name for node in case.leaf.active_on], lang)},
+                {"nodes": format_list([node.name for node in status.leaf.active_on], lang)},
             )
         return Explanation(
-            case.leaf.name,
+            status.leaf.name,
             situation,
             fields,
             tuple(causes),
-            sure,
+            is_proven,
             lang=lang,
             find_evidence=lambda: evidence.find_lines(causes, lang),
             find_remedies=lambda: self.find_remedies(causes),
         )
 
     def find_causes(self) -> tuple[list[Cause], bool]:
-        """The causes, and whether they are proven.
+        """Return the causes and whether they are proven.
 
-        Other causes may be hidden behind the first ones. If removing all that were found does not solve the problem,
-        those that appear then are added.
+        If removing the known causes does not solve the problem, the causes that they were masking are added.
         """
         suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         first = suspects
@@ -203,97 +235,95 @@ class ResourceExplainer:
             state = self._runner.predict_without(suspects)
             return suspects, state is not None and self._status.is_resolved(state)
         for _ in range(MAX_SEARCH_ROUNDS):
-            found = prove_causes(suspects, self._runner, self._status.is_resolved)
-            if found:
-                return found, True
-            decision = self._scheduler.try_schedule(*(each.edit for each in suspects), explain=True)
-            behind = (
+            proven = prove_causes(suspects, self._runner, self._status.is_resolved)
+            if proven:
+                return proven, True
+            decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
+            hidden = (
                 merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
             )
-            known = {each.identity for each in suspects}
-            more = [each for each in behind if each.identity not in known]
-            if not more:
+            known = {cause.identity for cause in suspects}
+            new = [cause for cause in hidden if cause.identity not in known]
+            if not new:
                 break
-            suspects = [*suspects, *more]
+            suspects = [*suspects, *new]
         return _select_shallowest(first), False
 
-    def _find_suspects(self, walk: BlockerSearch) -> Iterable[Cause]:
-        case = self._status
-        if case.situation == "stuck":
-            yield from walk.find_stop_blockers(case.leaf)
+    def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
+        status = self._status
+        if status.situation == "stuck":
+            yield from search.find_stop_blockers(status.leaf)
             return
-        if case.situation == "waiting":
-            for name in case.state.awaited_fencing:
-                node = walk.cluster.node(name)
+        if status.situation == "waiting":
+            for name in status.state.awaited_fencing:
+                node = search.cluster.node(name)
                 if node is not None:
-                    yield walk.lost_nodes.blame_pending_fencing(node, case.leaf)
+                    yield search.lost_nodes.blame_pending_fencing(node, status.leaf)
             return
-        if case.situation in ("blocked", "unmanaged"):
-            for leaf in walk.cluster.leaves():
-                if leaf.configured_id == case.leaf.configured_id:
-                    yield from walk.find_unmanaged_causes(leaf)
+        if status.situation in ("blocked", "unmanaged"):
+            for leaf in search.cluster.leaves():
+                if leaf.configured_id == status.leaf.configured_id:
+                    yield from search.find_unmanaged_causes(leaf)
             return
-        promoted = case.situation == "unpromoted"
-        for leaf in walk.cluster.leaves():
-            if leaf.configured_id == case.leaf.configured_id:
-                yield from walk.find_blockers(leaf, promoted=promoted)
-                yield from find_ordering_cycle(walk.decision, leaf, self._scheduler.try_schedule)
+        promoted = status.situation == "unpromoted"
+        for leaf in search.cluster.leaves():
+            if leaf.configured_id == status.leaf.configured_id:
+                yield from search.find_blockers(leaf, promoted=promoted)
+                yield from find_ordering_cycle(search.decision, leaf, self._scheduler.try_schedule)
 
-    # -- what helps --
+    # -- remedies --
 
     def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
-        """The remedies for the causes; each was tried on a copy and solves the problem.
-
-        Single changes are tried first, then several together. Remedies that give up a protection are only returned if
-        there are no others.
-        """
-        changes = list(dict.fromkeys(each for cause in causes for each in cause.remedies))
-        tried = (self._verify_remedy((each,)) for each in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))])
-        found = [each for each in tried if each is not None]
+        """Return verified remedies: single changes if any suffice, otherwise a combination."""
+        changes = list(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
+        results = (
+            self._verify_remedy((change,)) for change in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))]
+        )
+        remedies = [remedy for remedy in results if remedy is not None]
         first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
-        for several in dict.fromkeys((first, tuple(changes))) if not found else ():
-            together = self._verify_remedy(several) if 1 < len(several) <= MAX_REMEDIES else None
-            if together is not None:
-                return prefer_safe_remedies([together])
-        return prefer_safe_remedies(found)
+        for combination in dict.fromkeys((first, tuple(changes))) if not remedies else ():
+            combined = self._verify_remedy(combination) if 1 < len(combination) <= MAX_REMEDIES else None
+            if combined is not None:
+                return prefer_safe_remedies([combined])
+        return prefer_safe_remedies(remedies)
 
     def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:
-        decision = self._scheduler.try_schedule(*(each.edit for each in changes))
-        outcome = TransitionPrediction(decision) if decision is not None else None
-        if outcome is None or not self._status.is_resolved(outcome.get_state(self._status.leaf.configured_id)):
+        decision = self._scheduler.try_schedule(*(change.edit for change in changes))
+        prediction = TransitionPrediction(decision) if decision is not None else None
+        if prediction is None or not self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id)):
             return None
         effects = tuple(
-            find_side_effects(self._prediction.get_placement(), outcome.get_placement(), {self._status.leaf.name})
+            find_side_effects(self._prediction.get_placement(), prediction.get_placement(), {self._status.leaf.name})
         )
         return Remedy(changes, effects, assess_risk(self._scheduler.cib, changes), self._lang)
 
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
-        """Complete a remedy with the changes that bring the resource to this node; nothing if that is not possible."""
+        """Yield the remedy extended by changes that place the resource on a node, if there are any."""
         cib = combine_edits(remedy.changes)(self._scheduler.cib)
-        found = find_remedies(
+        result = find_remedies(
             cib, self._scheduler.now, self._status.leaf.configured_id, node, zone=self._scheduler.zone
         )
-        if found.is_satisfied:
+        if result.is_satisfied:
             yield remedy
-        for offer in found.remedies[:1]:
-            changes = (*remedy.changes, *offer.changes)
-            yield Remedy(changes, offer.effects, remedy.risk or assess_risk(cib, offer.changes), self._lang)
+        for extension in result.remedies[:1]:
+            changes = (*remedy.changes, *extension.changes)
+            yield Remedy(changes, extension.effects, remedy.risk or assess_risk(cib, extension.changes), self._lang)
 
     @property
     def is_waiting(self) -> bool:
-        """Whether the resource can run as soon as a node has been fenced."""
+        """Whether the resource is only waiting for a node to be fenced."""
         return self._status.situation == "waiting"
 
     @property
     def has_problem(self) -> bool:
-        """Whether the resource is not as it should be."""
+        """Whether the resource is not running as configured."""
         return self._status.situation != "here"
 
 
 def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
-    """Of causes that could not be proven, those with the lowest depth."""
-    least = min((each.depth for each in causes), default=CauseDepth.STATE)
-    return [each for each in causes if each.depth == least]
+    """Return the causes with the lowest depth."""
+    depth = min((cause.depth for cause in causes), default=CauseDepth.STATE)
+    return [cause for cause in causes if cause.depth == depth]
 
 
 def suggest_remedies(
@@ -306,15 +336,50 @@ def suggest_remedies(
     facts: RuntimeFacts = NO_FACTS,
     zone: tzinfo = UTC,
 ) -> list[Remedy]:
-    """What would bring the resource into its proper state or, with `node`, onto that node; the best remedy first."""
-    question = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
-    causes = question.find_causes()[0] if question.has_problem else []
+    """Suggest changes that would let a resource run.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Resource id.
+    node : str, optional
+        The node on which the resource should run. By default, any node.
+    lang : str, default "en"
+        Language of the text.
+    facts : RuntimeFacts, optional
+        Quorum votes and fencing problems, which the CIB does not contain.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of Remedy
+        Most advisable first. Remedies that disable a safeguard are included only if there are no others.
+
+    Raises
+    ------
+    KeyError
+        If the resource or node does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> suggest_remedies(session.cib(), int(session.timestamp()), "vip", "node2")[0].commands
+    ('crm resource ban web node1',)
+    """
+    explainer = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
+    causes = explainer.find_causes()[0] if explainer.has_problem else []
     if node is None:
-        return question.find_remedies(causes)
-    found = question.find_remedies(
-        [each for each in causes if not each.nodes or node in each.nodes or question.is_waiting]
+        return explainer.find_remedies(causes)
+    general = explainer.find_remedies(
+        [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
     )
-    there = [each for remedy in found for each in question.extend_to_node(remedy, node)]
-    offers = find_remedies(cib, now, resource, node, zone=zone).remedies
-    others = [replace(remedy, lang=lang) for remedy in offers]
-    return prefer_safe_remedies({each.changes: each for each in (*there, *others)}.values())
+    extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
+    direct = find_remedies(cib, now, resource, node, zone=zone).remedies
+    others = [replace(remedy, lang=lang) for remedy in direct]
+    return prefer_safe_remedies({remedy.changes: remedy for remedy in (*extended, *others)}.values())

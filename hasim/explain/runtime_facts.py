@@ -1,4 +1,4 @@
-"""Facts that the CIB does not have: votes, and which node can be fenced by whom."""
+"""Facts that explanations need but the CIB lacks: quorum votes, fencing problems and why nodes are missing."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from hasim.pacemaker.world import MutableCluster, World
 
 @dataclass(frozen=True, slots=True)
 class QuorumVotes:
-    """The votes of a partition; `waiting` says that wait_for_all prevents quorum until all nodes were seen once."""
+    """The votes of a partition. `waiting` means that ``wait_for_all`` withholds quorum."""
 
     present: int
     expected: int
@@ -30,7 +30,7 @@ class QuorumVotes:
 
 @dataclass(frozen=True, slots=True)
 class FencingProblem:
-    """Why a node is not fenced; `devices` are the devices in question, `key` ends the message's name."""
+    """The reason why a node is not fenced. `key` is the suffix of the message key."""
 
     key: str
     devices: tuple[str, ...] = ()
@@ -39,7 +39,7 @@ class FencingProblem:
 
 @dataclass(frozen=True, slots=True)
 class RuntimeFacts:
-    """All such facts; it is empty if only a CIB file is known."""
+    """The facts from outside the CIB; mostly empty if only a CIB file is available."""
 
     votes: QuorumVotes | None = None
     fencing: Mapping[str, FencingProblem] = field(default_factory=dict)
@@ -51,29 +51,29 @@ NO_FACTS = RuntimeFacts()
 
 
 def collect_runtime_facts(world: World) -> RuntimeFacts:
-    """Votes and fencing problems as the first node with a CIB knows them, and what is wrong with missing nodes."""
+    """Collect the facts as seen from the first node that has a CIB."""
     node = next(iter(read_statuses(world)), None)
-    seen = read_status(world, node) if node is not None else None
-    if node is None or seen is None:
+    status = read_status(world, node) if node is not None else None
+    if node is None or status is None:
         return RuntimeFacts()
-    unclean = [name for name, state in seen.nodes.items() if state == "unclean"]
+    unclean = [name for name, state in status.nodes.items() if state == "unclean"]
     stage = MutableCluster(world)
     fencing = {name: _diagnose_fencing(stage, node, name) for name in unclean}
-    known = {name: found for name, found in fencing.items() if found is not None}
-    return RuntimeFacts(_count_votes(world, node), known, dict(_diagnose_missing_nodes(world, node)))
+    problems = {name: problem for name, problem in fencing.items() if problem is not None}
+    return RuntimeFacts(_count_votes(world, node), problems, dict(_diagnose_missing_nodes(world, node)))
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
-    """What is really wrong with the machines that are not members: power, software or network."""
+    """Yield each non-member with the cause: "power", "software" or "network"."""
     corosync = world.stacks[node].corosync
     for name in world.nodes:
         if corosync is None or name in corosync.members:
             continue
-        other = world.stacks[name]
+        stack = world.stacks[name]
         if not world.machines[name].on:
             yield name, "power"
         else:
-            yield name, "software" if other.corosync is None or other.launcher is None else "network"
+            yield name, "software" if stack.corosync is None or stack.launcher is None else "network"
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:
@@ -85,48 +85,47 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 
 
 def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingProblem | None:
-    """Why the target cannot be fenced; None if no problem is known.
-
-    No device knows the target, or none may be used, or the last attempt has failed.
-    """
+    """Return why a target cannot be fenced: no device covers it, none may run, or the last attempt failed."""
     devices = list_configured_devices(stage, node)
-    knowing = tuple(each.id for each in devices if can_fence(stage, node, each, target))
-    if not knowing:
-        missing = tuple(each.id for each in devices if each.agent is None)
+    matching = tuple(device.id for device in devices if can_fence(stage, node, device, target))
+    if not matching:
+        missing = tuple(device.id for device in devices if device.agent is None)
         return (
             FencingProblem("no-agent", missing)
             if missing
-            else FencingProblem("unknown", tuple(each.id for each in devices))
+            else FencingProblem("unknown", tuple(device.id for device in devices))
         )
     if not any(
-        list_capable_devices(stage, each, target) for each in stage.nodes if stage.stacks[each].fencer is not None
+        list_capable_devices(stage, node, target) for node in stage.nodes if stage.stacks[node].fencer is not None
     ):
-        return FencingProblem("banned", knowing)
+        return FencingProblem("banned", matching)
     fencer = stage.stacks[node].fencer
     for operation in fencer.history(target) if fencer is not None else ():
         if operation.ended and operation.reason:
-            return FencingProblem("failed", operation.used or tuple(each.id for each in devices), operation.reason)
+            return FencingProblem("failed", operation.used or tuple(device.id for device in devices), operation.reason)
     return None
 
 
 def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:
-    """The facts that a CIB alone tells: nodes that no fence device has in its list."""
+    """Derive from a CIB alone which nodes no fence device covers."""
     devices = read_devices(cib, now)
-    names = [each.get("uname") or each.id for each in cib.nodes.all("node")]
-    unknown = tuple(each.id for each in devices)
+    names = [node.get("uname") or node.id for node in cib.nodes.all("node")]
+    device_ids = tuple(device.id for device in devices)
     return RuntimeFacts(
         fencing={
-            name: FencingProblem("unknown", unknown) for name in names if devices and not _can_any_fence(devices, name)
+            name: FencingProblem("unknown", device_ids)
+            for name in names
+            if devices and not _can_any_fence(devices, name)
         }
     )
 
 
 def _can_any_fence(devices: tuple[FenceDevice, ...], name: str) -> bool:
-    return any(_may_fence(each, name) for each in devices)
+    return any(_may_fence(device, name) for device in devices)
 
 
 def _may_fence(device: FenceDevice, target: str) -> bool:
-    """Whether a device may be able to fence a target: its lists have it, or the device would have to be asked."""
+    """Return whether a device lists the target or determines its targets dynamically."""
     if device.check != "static-list":
         return True
     return target in (device.hosts or device.aliases)

@@ -1,8 +1,4 @@
-"""Shows what the scheduler's scores are made of.
-
-Pacemaker places a resource on the node with the highest score. A :class:`ScoreBreakdown` lists the additions to that score,
-each with its cause, so that the lines add up to the score.
-"""
+"""Breakdowns of the scheduler's allocation scores into terms and their causes."""
 
 from __future__ import annotations
 
@@ -24,7 +20,27 @@ from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause,
 
 @dataclass(frozen=True, slots=True)
 class ScoreBreakdown:
-    """The additions that make up one score; `score` is None if the node is not considered for the resource."""
+    """The terms that add up to the score of a resource on a node. ``str()`` lists them.
+
+    Attributes
+    ----------
+    resource, node : str
+        The pair that the score belongs to.
+    score : int or None
+        The total, where INFINITY is 1000000. None if the scheduler does not consider the node.
+    causes : tuple of ScoreCause
+        The terms. Each has a ``score``, a ``kind``, and the terms behind it in ``because``.
+    lang : str
+        Language of the text.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> print(Session("tutorial").why("vip", "node1"))
+    vip on node1: INFINITY
+       INFINITY  stickiness: it runs here now
+    ...
+    """
 
     resource: str
     node: str
@@ -33,19 +49,38 @@ class ScoreBreakdown:
     lang: str = "en"
 
     def format_lines(self, lang: str = "") -> list[str]:
-        """The receipt in the learner's language: a heading, then one line for each cause, its own causes below it."""
+        """Format the breakdown.
+
+        Parameters
+        ----------
+        lang : str, optional
+            By default, the language of the breakdown.
+
+        Returns
+        -------
+        list of str
+            A heading, then one line per term, indented by depth.
+        """
         lang = lang or self.lang
         if self.score is None:
             return [translate("receipt.not_considered", lang, resource=self.resource, node=self.node)]
-        head = translate("receipt.head", lang, resource=self.resource, node=self.node, score=format_score(self.score))
-        bill = [
+        heading = translate(
+            "receipt.head", lang, resource=self.resource, node=self.node, score=format_score(self.score)
+        )
+        terms = [
             f"{'  ' * depth}{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
             for depth, cause in self.flatten()
         ]
-        return [head, *(bill or ["  " + translate("receipt.nothing", lang)])]
+        return [heading, *(terms or ["  " + translate("receipt.nothing", lang)])]
 
     def flatten(self) -> list[tuple[int, ScoreCause]]:
-        """(depth, cause) for each line: depth 1 for the additions, more for the causes behind the line above."""
+        """List all terms depth-first.
+
+        Returns
+        -------
+        list of (int, ScoreCause)
+            Pairs of depth and term. The terms at depth 1 add up to the score.
+        """
         return list(_flatten(self.causes, 1))
 
     def __str__(self) -> str:
@@ -64,96 +99,181 @@ def _flatten(causes: Iterable[ScoreCause], depth: int) -> Iterator[tuple[int, Sc
 
 
 def describe_score_cause(cause: ScoreCause, lang: str = "en") -> str:
-    """A cause as text, without its score."""
+    """Describe a term of a score, without its value.
+
+    Parameters
+    ----------
+    cause : ScoreCause
+        A term from a `ScoreBreakdown`.
+    lang : str, default "en"
+        Language of the text.
+
+    Returns
+    -------
+    str
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> describe_score_cause(Session("tutorial").why("vip", "node1").causes[0])
+    'stickiness: it runs here now'
+    """
     if cause.detail is not None and cause.detail.key == "apart":
         return translate("cause.apart", lang, id=cause.id, resource=cause.resource)
-    through = f"cause.{cause.kind}.of"
-    key = through if cause.resource and has_message(through) else f"cause.{cause.kind}"
-    words = translate(key, lang, id=cause.id, resource=cause.resource)
+    indirect = f"cause.{cause.kind}.of"
+    key = indirect if cause.resource and has_message(indirect) else f"cause.{cause.kind}"
+    text = translate(key, lang, id=cause.id, resource=cause.resource)
     detail = describe_fact(cause.detail, lang) if cause.detail is not None else ""
     rule = translate("cause.rule", lang, rule=cause.rule) if cause.rule else ""
     notes = translate("cause.and", lang).join(note for note in (rule, detail) if note)
-    return words + (translate("cause.notes", lang, notes=notes) if notes else "")
+    return text + (translate("cause.notes", lang, notes=notes) if notes else "")
 
 
 def describe_fact(fact: CauseDetail, lang: str = "en") -> str:
-    """A fact as text."""
+    """Describe the detail of a score term.
+
+    Parameters
+    ----------
+    fact : Fact
+        The ``detail`` of a `ScoreCause`.
+    lang : str, default "en"
+        Language of the text.
+
+    Returns
+    -------
+    str
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> for _ in range(3):
+    ...     session.kill("httpd")
+    >>> [describe_fact(term.detail) for _, term in session.why("vip", "node1").flatten() if term.detail]
+    ['fail count 3 >= migration-threshold 3']
+    """
     return translate(f"fact.{fact.key}", lang, **dict(fact.values))
 
 
 def list_scores(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[tuple[str, str, str, int]]:
-    """All scores that the scheduler computes for `cib` at `now` (epoch seconds), as (step, resource, node, score)."""
-    return [(r.function, r.resource, r.node, r.score) for r in schedule(cib, now, zone=zone).scores]
+    """List all scores that the scheduler computes, as ``crm_simulate -s`` does.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of (str, str, str, int)
+        The reporting Pacemaker function, resource, node and score, in the order of computation.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == ("vip", "node1")][-1]
+    1000000
+    """
+    return [
+        (record.function, record.resource, record.node, record.score) for record in schedule(cib, now, zone=zone).scores
+    ]
 
 
 def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> ScoreBreakdown:
-    """The receipt for `resource` on `node`. Raises KeyError if the CIB has no such resource or node.
+    """Break down the final score of a resource on a node.
 
-    The scheduler may compute several scores for a pair; the last one counts.
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource, node : str
+        Resource id and node name.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    ScoreBreakdown
+
+    Raises
+    ------
+    KeyError
+        If the resource or node does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> break_down_score(session.cib(), int(session.timestamp()), "httpd", "node2").score
+    -1000000
     """
     decision = schedule(cib, now, explain=True, zone=zone)
     if decision.cluster.resource(resource) is None:
         raise KeyError(f"no such resource: {resource}")
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
-    found = _find_last_record(decision.scores, resource, node)
+    record = _find_last_record(decision.scores, resource, node)
     return (
         ScoreBreakdown(resource, node, None)
-        if found is None
-        else ScoreBreakdown(resource, node, found.score, found.causes)
+        if record is None
+        else ScoreBreakdown(resource, node, record.score, record.causes)
     )
 
 
 def _find_last_record(records: Iterable[ScoreRecord], resource: str, node: str) -> ScoreRecord | None:
-    matching = [r for r in records if r.function and r.resource == resource and r.node == node]
+    matching = [record for record in records if record.function and record.resource == resource and record.node == node]
     return matching[-1] if matching else None
 
 
 class ScoreIndex:
-    """The receipts of all pairs of a resource and a node, each for the last score that the scheduler computed."""
+    """The final score of each resource on each node."""
 
     def __init__(self, scores: Iterable[ScoreRecord]) -> None:
-        self._last = {(each.resource, each.node): each for each in scores if each.function}
+        self._last = {(record.resource, record.node): record for record in scores if record.function}
 
     def get_breakdown(self, resource: str, node: str) -> ScoreBreakdown:
-        """The receipt for a resource on a node."""
-        found = self._last.get((resource, node))
+        """Return the breakdown for a resource on a node."""
+        record = self._last.get((resource, node))
         return (
             ScoreBreakdown(resource, node, None)
-            if found is None
-            else ScoreBreakdown(resource, node, found.score, found.causes)
+            if record is None
+            else ScoreBreakdown(resource, node, record.score, record.causes)
         )
 
     def trace_dominant_cause(self, resource: str, node: str) -> tuple[ScoreCause, ...]:
-        """The cause with the most weight in the score, then the main cause behind it, and so on.
-
-        Other resources are followed through colocations, each at most once.
-        """
-        found: list[ScoreCause] = []
-        asked = {resource}
-        bill = self.get_breakdown(resource, node)
-        causes, positive = bill.causes, (bill.score or 0) >= 0
+        """Return the largest term of a score, then the largest term behind it, and so on through colocations."""
+        chain: list[ScoreCause] = []
+        visited = {resource}
+        breakdown = self.get_breakdown(resource, node)
+        causes, positive = breakdown.causes, (breakdown.score or 0) >= 0
         while causes:
             cause = _find_dominant_cause(causes, positive)
             if cause is None:
                 break
-            found.append(cause)
+            chain.append(cause)
             causes = cause.because
-            if not causes and cause.kind is CauseKind.COLOCATION and cause.resource not in asked:
-                asked.add(cause.resource)
+            if not causes and cause.kind is CauseKind.COLOCATION and cause.resource not in visited:
+                visited.add(cause.resource)
                 causes = self.get_breakdown(cause.resource, node).causes
-        return tuple(found)
+        return tuple(chain)
 
 
 def _find_dominant_cause(causes: Iterable[ScoreCause], positive: bool) -> ScoreCause | None:
-    """The cause with the highest absolute score on the side of `positive`; None if there is none."""
-    pulling = [cause for cause in causes if cause.score and (cause.score > 0) == positive]
-    return max(pulling, key=lambda cause: abs(cause.score), default=None)
+    """Return the cause with the largest magnitude among those with the given sign."""
+    matching = [cause for cause in causes if cause.score and (cause.score > 0) == positive]
+    return max(matching, key=lambda cause: abs(cause.score), default=None)
 
 
 @dataclass(frozen=True, slots=True)
 class PlannedAction:
-    """A planned action: its name, node and reason, the actions that it waits for, and whether it can be executed."""
+    """An action in the transition, with its reason and the actions that it waits for."""
 
     name: str
     node: str
@@ -162,7 +282,7 @@ class PlannedAction:
     is_runnable: bool
 
     def describe(self, lang: str = "en") -> str:
-        """The action as one line of text."""
+        """Return a one-line description."""
         parts = [translate("why.action", lang, action=self.name, node=self.node)]
         parts += [translate("why.action.reason", lang, reason=told_reason(self.reason, lang))] if self.reason else []
         parts += (
@@ -176,7 +296,21 @@ class PlannedAction:
 
 @dataclass(frozen=True, slots=True)
 class ResourceScores:
-    """The receipts of one resource, one for each node; `node` is where it will run, `down` the unavailable nodes."""
+    """The scores of one primitive on all nodes.
+
+    Attributes
+    ----------
+    resource : str
+        Id of the primitive or instance.
+    node : str or None
+        The node to which it is assigned, if any.
+    breakdowns : tuple of ScoreBreakdown
+        One per node.
+    actions : tuple of PlannedAction
+        The actions that the transition has for it.
+    unavailable_nodes : frozenset of str
+        The nodes that cannot run resources.
+    """
 
     resource: str
     node: str | None
@@ -185,8 +319,19 @@ class ResourceScores:
     unavailable_nodes: frozenset[str] = frozenset()
 
     def compute_margin(self, other: ScoreBreakdown) -> int | None:
-        """By how much the chosen node's score exceeds that of `other`; INFINITY if they differ and one is infinite."""
-        best = next((each.score for each in self.breakdowns if each.node == self.node), None)
+        """Compute the lead of the assigned node over another.
+
+        Parameters
+        ----------
+        other : ScoreBreakdown
+            The breakdown for the other node.
+
+        Returns
+        -------
+        int or None
+            INFINITY if the scores differ and one is infinite. None if either score is missing.
+        """
+        best = next((breakdown.score for breakdown in self.breakdowns if breakdown.node == self.node), None)
         if best is None or other.score is None:
             return None
         infinite = abs(best) >= INFINITY or abs(other.score) >= INFINITY
@@ -194,37 +339,88 @@ class ResourceScores:
 
 
 def list_primitives(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[str]:
-    """The ids of all primitives and of all instances of clones."""
+    """List the names that `compare_scores` accepts.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of str
+        The ids of all primitives and clone instances.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> list_primitives(session.cib(), int(session.timestamp()))
+    ['vip', 'httpd', 'ping:0', 'ping:1']
+    """
     return [leaf.id for leaf in schedule(cib, now, zone=zone).cluster.leaves()]
 
 
 def compare_scores(cib: Cib, now: int, resource: str, *, zone: tzinfo = UTC) -> ResourceScores:
-    """Compare the receipts of `resource` (a primitive or an instance such as ``ping:0``). KeyError if unknown."""
+    """Break down the scores of a primitive on all nodes.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Id of a primitive, or of an instance such as ``ping:0``.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    ResourceScores
+
+    Raises
+    ------
+    KeyError
+        If there is no such primitive.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> scores = compare_scores(session.cib(), int(session.timestamp()), "vip")
+    >>> scores.node, scores.compute_margin(scores.breakdowns[1])
+    ('node1', 1000000)
+    """
     decision = schedule(cib, now, explain=True, zone=zone)
     leaf = decision.cluster.resource(resource)
     if not isinstance(leaf, Primitive):
         raise KeyError(f"no such resource: {resource}")
-    bills, nodes = ScoreIndex(decision.scores), decision.cluster.nodes
+    index, nodes = ScoreIndex(decision.scores), decision.cluster.nodes
     return ResourceScores(
         resource,
         leaf.assigned.name if leaf.assigned is not None else None,
-        tuple(bills.get_breakdown(resource, node.name) for node in nodes),
+        tuple(index.get_breakdown(resource, node.name) for node in nodes),
         tuple(_list_planned_actions(decision, leaf)),
         frozenset(node.name for node in nodes if not node.available),
     )
 
 
 def _list_planned_actions(decision: Decision, leaf: Primitive) -> Iterator[PlannedAction]:
-    """The planned actions of the resource."""
+    """Yield the required, non-pseudo actions of a primitive."""
     for action in decision.actions:
         if action.resource is leaf and action.required and not action.pseudo:
-            waits = [edge.action for edge in action.before if edge.action.required and not edge.action.pseudo]
+            predecessors = [edge.action for edge in action.before if edge.action.required and not edge.action.pseudo]
             node = action.node.name if action.node is not None else ""
             yield PlannedAction(
                 _format_action(action),
                 node,
                 action.reason,
-                tuple(dict.fromkeys(map(_format_action, waits))),
+                tuple(dict.fromkeys(map(_format_action, predecessors))),
                 action.runnable,
             )
 

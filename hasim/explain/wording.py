@@ -1,4 +1,4 @@
-"""The results of operations, in the words of the status tools."""
+"""Descriptions of operation results and of the scheduler's reasons for actions."""
 
 from __future__ import annotations
 
@@ -26,17 +26,17 @@ EXIT_STATUS_TEXTS = {
 
 
 def describe_result(rc: int, status: int, reason: str = "") -> str:
-    """The result as text, with the exit reason of the agent.
+    """Return crm_mon's wording of a result, followed by the agent's exit reason.
 
-    >>> result_of(5, 0, "apache is missing")
+    >>> describe_result(5, 0, "apache is missing")
     'not installed: apache is missing'
     """
-    words = EXIT_STATUS_TEXTS.get(rc, f"exit status {rc}") if status != TIMED_OUT else "timed out"
-    return f"{words}: {reason}" if reason else words
+    text = EXIT_STATUS_TEXTS.get(rc, f"exit status {rc}") if status != TIMED_OUT else "timed out"
+    return f"{text}: {reason}" if reason else text
 
 
 def get_reason_key(reason: Reason) -> str:
-    """The key of the message that explains a reason; "" if there is none."""
+    """Return the message key that explains a reason, or "" if there is none."""
     if reason == Reason(ReasonKind.REQUIRED, task="stonith"):
         return "reason.unfencing"
     key = f"reason.{reason.kind.name.lower().replace('_', '-')}"
@@ -44,9 +44,9 @@ def get_reason_key(reason: Reason) -> str:
 
 
 def describe_reason(reason: Reason, lang: str) -> str:
-    """The explanation of a reason, followed by the reason itself; without an explanation, the reason alone."""
+    """Explain a reason and quote Pacemaker's phrase, so that learners can find it in the logs."""
     key = get_reason_key(reason)
     if not key:
         return str(reason)
-    words = translate(key, lang, resource=reason.resource, what=reason.what)
-    return words if words == str(reason) else translate("reason.both", lang, words=words, reason=reason)
+    text = translate(key, lang, resource=reason.resource, what=reason.what)
+    return text if text == str(reason) else translate("reason.both", lang, words=text, reason=reason)

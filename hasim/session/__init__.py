@@ -1,7 +1,8 @@
-"""Sessions: a session is the list of its inputs, and everything else follows from them.
+"""Sessions: a simulated cluster and the list of inputs from which its state is derived.
 
-The entry point is `hasim.Session`. The modules: `inputs` defines the inputs, `steps` plays one on a world, `session`
-has the history with undo, fork and files, `scenarios` creates the world in which a session starts.
+`session` has the `Session` class, `inputs` the input types and the file format, `steps` applies one input to a
+world,
+and `scenarios` builds the initial worlds.
 """
 
 from typing import TYPE_CHECKING, Any

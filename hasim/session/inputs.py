@@ -1,7 +1,8 @@
-"""The inputs of a session, and the format of session files: JSON Lines.
+"""Session inputs and the session file format.
 
-The first line is the head, which describes the initial world; each further line is one input. Keys that an input does
-not have are kept as remarks, which lessons and recordings use.
+A session file is JSON Lines: a header that describes the initial world, then one input per line. Unknown keys of
+an
+input are preserved as metadata, which lessons and recordings use.
 """
 
 from __future__ import annotations
@@ -14,31 +15,28 @@ from typing import Any
 
 FORMAT_VERSION = 1
 AUTOSAVE_KEY = "kept"
-"""The key of a head for what a list of inputs cannot express in an autosave (see :mod:`hasim.session.autosave_journal`).
-
-It belongs to one file at one time, so a session that is loaded from the file does not keep it.
-"""
+"""The header key for an autosave's extra state, which is dropped when a session is loaded."""
 CHECKSUM_KEY = "end"
-"""The remark of an input with the hasim version and a checksum of the world after it: ``0.1.0 5c1f0a22``."""
+"""The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"
-"""The remark of an input that belongs together with the one before it, such as the settling after a click."""
+"""The input key that puts an input in the same undo group as the previous one."""
 
 NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
 PATH_FAULTS = ("cut", "heal")
 LINK_FAULTS = ("unplug", "plug")
-"""Faults that, like those of :data:`PATH_FAULTS`, may have the ``link`` 1 for the second network."""
+"""Node faults that, like `PATH_FAULTS`, accept ``link`` to select the second network."""
 REACH_FAULTS = ("unreachable", "reachable")
 HOST_FAULTS = ("host-down", "host-up")
 DISK_FAULTS = ("disk-lost", "disk-found")
 
 
 class SessionError(ValueError):
-    """An invalid session file or input; the message is one line that says what to correct."""
+    """A session file or input is invalid. The message is one line that says what to correct."""
 
 
 @dataclass(frozen=True, slots=True)
 class RunAction:
-    """A command line typed into the login shell of the node `at`."""
+    """A command line to run in the login shell of a node."""
 
     node: str
     line: str
@@ -46,7 +44,7 @@ class RunAction:
 
 @dataclass(frozen=True, slots=True)
 class WriteAction:
-    """A file saved by an editor on the node `at`."""
+    """A file to create or overwrite on a node."""
 
     node: str
     path: str
@@ -55,19 +53,19 @@ class WriteAction:
 
 @dataclass(frozen=True, slots=True)
 class WaitAction:
-    """Simulated seconds that pass."""
+    """A wait of a fixed simulated duration."""
 
     seconds: float
 
 
 @dataclass(frozen=True, slots=True)
 class SettleAction:
-    """Time that passes until the cluster has nothing left to do, at most 600 simulated seconds."""
+    """A wait until the cluster is idle, for at most 600 simulated seconds."""
 
 
 @dataclass(frozen=True, slots=True)
 class FaultAction:
-    """A fault or its repair; `where` has the node, the two nodes or the host that this kind of fault needs."""
+    """A fault or repair, with the keyword arguments of `Session.fault` in `where`."""
 
     kind: str
     where: Mapping[str, Any]
@@ -78,7 +76,7 @@ Action = RunAction | WriteAction | WaitAction | SettleAction | FaultAction
 
 @dataclass(frozen=True, slots=True)
 class SessionInput:
-    """An action with its remarks; `end` is the value of the remark :data:`CHECKSUM_KEY`, "" without one."""
+    """An action with its metadata and the value of `CHECKSUM_KEY`, which is empty before the first run."""
 
     action: Action
     metadata: Mapping[str, Any] = field(default_factory=dict)
@@ -86,44 +84,44 @@ class SessionInput:
 
     @property
     def is_joined(self) -> bool:
-        """Whether the input belongs together with the one before it, so that one Undo takes both back."""
+        """Whether this input is in the same undo group as the previous one."""
         return self.metadata.get(JOINED_KEY) is True
 
     def with_joined(self, joined: bool) -> SessionInput:
-        """Return the input, marked as belonging together with the one before it, or not."""
+        """Return a copy that continues the previous undo group or starts a new one."""
         others = {name: value for name, value in self.metadata.items() if name != JOINED_KEY}
         return SessionInput(self.action, others | ({JOINED_KEY: True} if joined else {}), self.checksum)
 
     def to_json(self) -> dict[str, Any]:
-        """The JSON object for this input in a session file."""
+        """Return the JSON object for a session file, without the checksum."""
         match self.action:
             case RunAction(at, run):
-                own: dict[str, Any] = {"at": at, "run": run}
+                fields: dict[str, Any] = {"at": at, "run": run}
             case WriteAction(at, path, text):
-                own = {"at": at, "write": path, "text": text}
+                fields = {"at": at, "write": path, "text": text}
             case WaitAction(seconds):
-                own = {"wait": seconds}
+                fields = {"wait": seconds}
             case SettleAction():
-                own = {"settle": True}
+                fields = {"settle": True}
             case FaultAction(kind, where):
-                own = {"fault": kind, **where}
-        return own | dict(self.metadata)
+                fields = {"fault": kind, **where}
+        return fields | dict(self.metadata)
 
     def to_line(self) -> str:
-        """The line for this input in a session file."""
+        """Return the line for a session file."""
         return _format_line(self.to_json() | ({CHECKSUM_KEY: self.checksum} if self.checksum else {}))
 
 
 def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
-    """Parse the JSON object of an input. Raises SessionError with the reason if it is invalid."""
+    """Parse the JSON object of an input. Raises SessionError if it is invalid."""
     if not isinstance(data, dict):
         raise SessionError('an input is an object such as {"settle": true}')
     used, action = _parse_action(data, tuple(nodes))
-    end = data.get(CHECKSUM_KEY)
+    checksum = data.get(CHECKSUM_KEY)
     return SessionInput(
         action,
         {name: value for name, value in data.items() if name not in used | {CHECKSUM_KEY}},
-        end if isinstance(end, str) else "",
+        checksum if isinstance(checksum, str) else "",
     )
 
 
@@ -149,7 +147,7 @@ def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str]
         where: dict[str, Any] = {"node": _parse_node(data, "node", nodes)}
     elif kind in PATH_FAULTS:
         between = data.get("between")
-        if not isinstance(between, list) or len(between) != 2 or any(n not in nodes for n in between):
+        if not isinstance(between, list) or len(between) != 2 or any(node not in nodes for node in between):
             raise SessionError(f'fault {kind!r} needs "between" with two of the nodes {", ".join(nodes)}')
         where = {"between": list(between)}
     elif kind in REACH_FAULTS:
@@ -183,10 +181,7 @@ def _parse_text(data: dict[str, Any], key: str) -> str:
 
 
 def _repair_surrogates(text: str) -> str:
-    """Join surrogate pairs in a text, and replace single surrogates, which no file can contain.
-
-    A browser sends a single surrogate if an emoji was cut in half.
-    """
+    """Combine surrogate pairs and replace lone surrogates, which browsers send for a truncated emoji."""
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
 
 
@@ -197,7 +192,7 @@ def _parse_seconds(value: Any) -> float:
 
 
 def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]]:
-    """Parse a session file into (head, [(line number, object)]), without checking the inputs. Raises SessionError."""
+    """Return the header and the unvalidated (line number, input) pairs. Raises SessionError."""
     rows: list[tuple[int, Any]] = []
     for number, line in enumerate(text.split("\n"), 1):
         if not line.strip():
@@ -210,18 +205,18 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
             raise SessionError(f"line {number} is nested too deeply") from None
     if not rows or not isinstance(rows[0][1], dict) or "hasim" not in rows[0][1]:
         raise SessionError('not a session file: its first line is no head such as {"hasim": 1, "scenario": "tutorial"}')
-    head = rows[0][1]
-    if head["hasim"] != FORMAT_VERSION:
-        raise SessionError(f"the session file has format {head['hasim']!r}, this hasim reads {FORMAT_VERSION}")
-    return head, rows[1:]
+    header = rows[0][1]
+    if header["hasim"] != FORMAT_VERSION:
+        raise SessionError(f"the session file has format {header['hasim']!r}, this hasim reads {FORMAT_VERSION}")
+    return header, rows[1:]
 
 
-def format_session_file(head: Mapping[str, Any], inputs: Iterable[SessionInput]) -> str:
-    """The text of a session file."""
-    return "".join([_format_line(head), *(one.to_line() for one in inputs)])
+def format_session_file(header: Mapping[str, Any], inputs: Iterable[SessionInput]) -> str:
+    """Return the text of a session file."""
+    return "".join([_format_line(header), *(session_input.to_line() for session_input in inputs)])
 
 
 def _format_line(row: Mapping[str, Any]) -> str:
-    """One line of a session file; single surrogates in remarks are written as JSON escapes."""
+    """Serialize one line, escaping lone surrogates."""
     text = json.dumps(dict(row), ensure_ascii=False)
-    return re.sub("[\ud800-\udfff]", lambda found: f"\\u{ord(found[0]):04x}", text) + "\n"
+    return re.sub("[\ud800-\udfff]", lambda match: f"\\u{ord(match[0]):04x}", text) + "\n"

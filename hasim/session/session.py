@@ -1,8 +1,4 @@
-"""A session: a world and the inputs that led to it.
-
-A session *is* its list of inputs. All worlds on the way follow from them, so undoing, saving, forking and grading all
-work in the same way: by replaying the inputs.
-"""
+"""The `Session` class. Undo, saving, forking and grading all rely on replaying the same inputs deterministically."""
 
 from __future__ import annotations
 
@@ -86,14 +82,36 @@ _REPLAY_BUDGET_INPUTS = 20
 
 @dataclass(frozen=True, slots=True)
 class ReplayMismatch:
-    """A session that ends differently than when hasim `version` saved it; noticed first after so many `inputs`."""
+    """The first point at which a replayed session differs from the saved one.
+
+    Attributes
+    ----------
+    input_count : int
+        Number of inputs applied when the difference appeared.
+    version : str
+        The hasim version that saved the session.
+    """
 
     input_count: int
     version: str
 
 
 class ReplayError(SessionError):
-    """Raised for a line of a session file that cannot be played; `beginning` is the session up to that line."""
+    """A line of a session file cannot be replayed.
+
+    Attributes
+    ----------
+    partial_session : Session
+        The session up to that line.
+
+    Examples
+    --------
+    >>> try:
+    ...     Session.loads(Session("bare").dumps() + '{"wait": -1}')
+    ... except ReplayError as error:
+    ...     print(error.partial_session.history)
+    ()
+    """
 
     def __init__(self, text: str, beginning: Session) -> None:
         super().__init__(text)
@@ -143,7 +161,7 @@ class Session(VerbMixin):
     """
 
     replay_mismatch: ReplayMismatch | None = None
-    """The first difference from the time when the session was saved; None if there is none."""
+    """The first difference between this replay and the saved session, or None."""
 
     def __init__(
         self,
@@ -160,11 +178,21 @@ class Session(VerbMixin):
         links: int | None = None,
     ) -> None:
         """Build the initial state of the scenario."""
-        given: dict[str, Any] = {"dialect": dialect, "start": start, "timezone": timezone, "lang": lang, "nodes": nodes}
-        given |= {"remotes": remotes, "links": links}
-        given |= {"cib": cib, "configure": configure}
-        head = {"hasim": 1, "scenario": scenario, **{name: value for name, value in given.items() if value is not None}}
-        self._initialize(head)
+        options: dict[str, Any] = {
+            "dialect": dialect,
+            "start": start,
+            "timezone": timezone,
+            "lang": lang,
+            "nodes": nodes,
+        }
+        options |= {"remotes": remotes, "links": links}
+        options |= {"cib": cib, "configure": configure}
+        header = {
+            "hasim": 1,
+            "scenario": scenario,
+            **{name: value for name, value in options.items() if value is not None},
+        }
+        self._initialize(header)
 
     @classmethod
     def from_config(
@@ -223,16 +251,16 @@ class Session(VerbMixin):
         """
         from hasim.importers.loader import import_config
 
-        taken = import_config(source, nodes, lang)
-        return cls("own", cib=taken.cib.text(), dialect=dialect or str(taken.dialect), lang=lang, **options)
+        config = import_config(source, nodes, lang)
+        return cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
 
     @classmethod
-    def from_header(cls, head: Mapping[str, Any]) -> Session:
+    def from_header(cls, header: Mapping[str, Any]) -> Session:
         """Create a session from the header of a session file.
 
         Parameters
         ----------
-        head : mapping
+        header : mapping
             The parsed first line of the file.
 
         Returns
@@ -244,13 +272,18 @@ class Session(VerbMixin):
         ------
         ValueError
             If the header is invalid.
+
+        Examples
+        --------
+        >>> Session.from_header({"hasim": 1, "scenario": "bare", "nodes": ["a", "b", "c"]}).nodes
+        ('a', 'b', 'c')
         """
         session = object.__new__(cls)
-        session._initialize(head)
+        session._initialize(header)
         return session
 
-    def _initialize(self, head: Mapping[str, Any]) -> None:
-        self.header = _mask_secrets(head)
+    def _initialize(self, header: Mapping[str, Any]) -> None:
+        self.header = _mask_secrets(header)
         self.name = ""
         self._scenario_world = build_initial_world(self.header)
         self._setup_steps = run_setup_steps(self._scenario_world, self.header)
@@ -268,7 +301,9 @@ class Session(VerbMixin):
         return f"<Session {self.name or self.scenario!r}, dialect={self.dialect}, {state}>"
 
     def __str__(self) -> str:
-        return "\n".join([repr(self), *(f"  {name}: {', '.join(on) or '-'}" for name, on in self.running().items())])
+        return "\n".join(
+            [repr(self), *(f"  {name}: {', '.join(nodes) or '-'}" for name, nodes in self.running().items())]
+        )
 
     def __getstate__(self) -> dict[str, Any]:
         inputs = (step.input for step in (*self._steps, *self.redo_stack))
@@ -276,21 +311,21 @@ class Session(VerbMixin):
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A pickle is trusted, so the work limit of `loads` does not apply.
-        head, rows = parse_session_file(state["text"])
-        self._initialize(head)
+        header, rows = parse_session_file(state["text"])
+        self._initialize(header)
         self.name = state["name"]
         for _, data in rows:
             self.apply(data)
         self.seek(state["position"])
 
     def __copy__(self) -> Self:
-        twin = self.fork(self.name)
-        twin.header, twin._undone, twin.replay_mismatch = (
+        duplicate = self.fork(self.name)
+        duplicate.header, duplicate._undone, duplicate.replay_mismatch = (
             deepcopy(self.header),
             list(self._undone),
             self.replay_mismatch,
         )
-        return twin
+        return duplicate
 
     def __deepcopy__(self, memo: dict[int, object]) -> Self:
         return self.__copy__()  # steps are immutable, so no replay is needed
@@ -299,66 +334,85 @@ class Session(VerbMixin):
 
     @property
     def world(self) -> World:
-        """The present world."""
+        """The current immutable state of all machines, the network and the cluster software."""
         return self._steps[-1].world if self._steps else self._initial_world
 
     @property
     def initial_world(self) -> World:
-        """The world before the first input."""
+        """The world before the first input in `history`."""
         return self._initial_world
 
     @property
     def scenario_world(self) -> World:
-        """The world of the scenario, in which the steps that are `earlier` than the origin were done."""
+        """The world that the scenario built, before `setup_steps`."""
         return self._scenario_world
 
     @property
     def setup_steps(self) -> tuple[Step, ...]:
-        """The steps that led to the origin, such as the fault in an exercise; nothing goes back to them."""
+        """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
         return self._setup_steps
 
     @property
     def history(self) -> tuple[Step, ...]:
-        """All inputs so far, each with its result and the world after it."""
+        """The applied inputs with their results, oldest first.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5)
+        >>> session.history
+        (<Step wait=5, time=5.0s>,)
+        """
         return tuple(self._steps)
 
     @property
     def redo_stack(self) -> tuple[Step, ...]:
-        """The inputs that were taken back and can be redone, the next one first."""
+        """The undone steps, starting with the next one to redo."""
         return tuple(reversed(self._undone))
 
     @property
     def scenario(self) -> str:
-        """The name of the scenario that the session started from."""
+        """The name of the initial scenario."""
         return str(self.header.get("scenario", "tutorial"))
 
     @property
     def lang(self) -> str:
-        """The language of hasim's own messages: ``en`` or ``ja``."""
+        """The language of explanations and errors, such as "en" or "ja"."""
         return str(self.header.get("lang", "en"))
 
     @property
     def dialect(self) -> str:
-        """The generation of the installed software."""
+        """The Pacemaker version whose syntax and output the tools use: "1.1", "2.1" or "3.0"."""
         return str(self.world.dialect)
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """The names of the machines, in order."""
+        """The names of the cluster nodes, followed by those of any remote machines."""
         return self.world.nodes
 
     @property
     def machines(self) -> tuple[str, ...]:
-        """The names of all machines: the nodes, and the virtual machines and containers that have run on them."""
+        """The names in `nodes`, and those of all virtual machines and containers that have run on them."""
         return tuple(self.world.machines)
 
     @property
     def time(self) -> float:
-        """Simulated seconds since the start."""
+        """The simulated time in seconds since the session started."""
         return self.world.time / 1000
 
     def timestamp(self) -> float:
-        """Return the simulated wall-clock time in seconds since the epoch."""
+        """Return the simulated wall-clock time.
+
+        Returns
+        -------
+        float
+            Seconds since the Unix epoch.
+
+        Examples
+        --------
+        >>> Session("bare", start="2020-01-01T00:00:00").timestamp()
+        1577836800.0
+        """
         return self.world.now
 
     def view(self, node: str | None = None) -> ClusterStatus | None:
@@ -371,7 +425,7 @@ class Session(VerbMixin):
 
         Returns
         -------
-        View or None
+        ClusterStatus or None
             None if Pacemaker is not running there.
 
         Raises
@@ -523,7 +577,7 @@ class Session(VerbMixin):
 
         Returns
         -------
-        Result
+        CommandResult
             ``stdout``, ``stderr`` and ``exit``. A failed command does not raise; the status is 255 if the node is off.
 
         Raises
@@ -553,7 +607,7 @@ class Session(VerbMixin):
 
         Returns
         -------
-        Result
+        CommandResult
             ``exit`` is 1 and ``stderr`` has the reason if the file cannot be written.
 
         Raises
@@ -677,12 +731,13 @@ class Session(VerbMixin):
         return self.apply(WaitAction((stage.time - self.world.time) / 1000))
 
     def apply(self, action: Action | Mapping[str, Any]) -> Step:
-        """Play one input in the format of a session file.
+        r"""Apply one input and add it to the history, discarding any undone inputs.
 
         Parameters
         ----------
-        data : mapping
-            For example ``{"wait": 30}``. Unknown keys are stored and otherwise ignored.
+        action : mapping or action
+            A line of a session file, such as ``{"wait": 30}``, or the ``input.action`` of a `Step`. Unknown keys are
+            stored and otherwise ignored.
 
         Returns
         -------
@@ -693,11 +748,19 @@ class Session(VerbMixin):
         ------
         SessionError
             If the input is invalid.
+
+        Examples
+        --------
+        >>> step = Session("bare").apply({"at": "node2", "run": "hostname"})
+        >>> Session("tutorial").apply(step.input.action).result.stdout
+        'node2\n'
         """
         data = dict(action) if isinstance(action, Mapping) else SessionInput(action).to_json()
-        given = parse_input(data, self.machines)
+        session_input = parse_input(data, self.machines)
         return self._append(
-            given if self._group_start is None else given.with_joined(len(self._steps) > self._group_start)
+            session_input
+            if self._group_start is None
+            else session_input.with_joined(len(self._steps) > self._group_start)
         )
 
     @contextmanager
@@ -730,13 +793,13 @@ class Session(VerbMixin):
         self._undone.clear()
         self._notify_listeners()
 
-    def _append(self, given: SessionInput) -> Step:
-        step = run_step(self.world, given)
-        end = f"{__version__} {compute_fingerprint(step.world)}"
-        version, _, seen = given.checksum.rpartition(" ")
-        if seen and seen != end.rpartition(" ")[2] and self.replay_mismatch is None:
+    def _append(self, session_input: SessionInput) -> Step:
+        step = run_step(self.world, session_input)
+        checksum = f"{__version__} {compute_fingerprint(step.world)}"
+        version, _, saved = session_input.checksum.rpartition(" ")
+        if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
             self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
-        step = replace(step, input=replace(given, checksum=end))
+        step = replace(step, input=replace(session_input, checksum=checksum))
         self._steps.append(step)
         self._undone.clear()
         self._notify_listeners()
@@ -751,50 +814,71 @@ class Session(VerbMixin):
             Key in the header.
         value : object
             A JSON-serializable value. A false value removes the key.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.set_metadata("author", "Kim")
+        >>> Session.loads(session.dumps()).header["author"]
+        'Kim'
         """
         self.header = {key: text for key, text in self.header.items() if key != name} | ({name: value} if value else {})
         self._notify_listeners()
 
-    def add_listener(self, changed: Callable[[], None]) -> None:
+    def add_listener(self, listener: Callable[[], None]) -> None:
         """Register a callback for changes to the history or the header.
 
         Parameters
         ----------
-        changed : callable
+        listener : callable
             Called without arguments after each change.
-        """
-        self._listeners.append(changed)
 
-    def remove_listener(self, changed: Callable[[], None]) -> None:
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.add_listener(lambda: print(session.time))
+        >>> _ = session.wait(5)
+        5.0
+        """
+        self._listeners.append(listener)
+
+    def remove_listener(self, listener: Callable[[], None]) -> None:
         """Remove a callback, if it is registered.
 
         Parameters
         ----------
-        changed : callable
-            The callback that was passed to `watch`.
+        listener : callable
+            The callback that was passed to `add_listener`.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.add_listener(print)
+        >>> session.remove_listener(print)
+        >>> _ = session.wait(5)
         """
-        self._listeners = [each for each in self._listeners if each != changed]
+        self._listeners = [other for other in self._listeners if other != listener]
 
     def _notify_listeners(self) -> None:
-        for each in tuple(self._listeners):
-            each()
+        for listener in tuple(self._listeners):
+            listener()
 
     # -- time travel ------------------------------------------------------------------------------------------------
 
     @property
     def can_undo(self) -> bool:
-        """Whether there is an input to take back."""
+        """Whether `undo` would revert anything."""
         return bool(self._steps)
 
     @property
     def can_redo(self) -> bool:
-        """Whether an input that was taken back can be redone."""
+        """Whether `redo` would restore anything."""
         return bool(self._undone)
 
     def undo(self) -> bool:
-        """Revert the last verb, click, `together` block or single input.
+        """Revert the last verb, click, `undo_group` block or single input.
 
-        Use `travel` to move by individual inputs.
+        Use `seek` to move by individual inputs.
 
         Returns
         -------
@@ -819,29 +903,53 @@ class Session(VerbMixin):
         -------
         bool
             False if there is nothing to redo. A new input discards everything that was undone.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5)
+        >>> session.undo(), session.redo(), session.time
+        (True, True, 5.0)
         """
         before = len(self._steps)
         self.seek(before + 1 + count_joined(self.redo_stack[1:]))
         return len(self._steps) > before
 
-    def seek(self, moment: int) -> None:
+    def seek(self, position: int) -> None:
         """Move backward or forward in the history.
 
         Parameters
         ----------
-        moment : int
+        position : int
             Number of inputs to have applied, clipped to the available range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5), session.wait(10)
+        >>> session.seek(1)
+        >>> session.time, len(session.redo_stack)
+        (5.0, 1)
         """
         before = len(self._steps)
-        while len(self._steps) > max(moment, 0):
+        while len(self._steps) > max(position, 0):
             self._undone.append(self._steps.pop())
-        while len(self._steps) < moment and self._undone:
+        while len(self._steps) < position and self._undone:
             self._steps.append(self._undone.pop())
         if len(self._steps) != before:
             self._notify_listeners()
 
     def reset(self) -> None:
-        """Undo all inputs; `redo` and `travel` can restore them."""
+        """Undo all inputs; `redo` and `seek` can restore them.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.standby("node1")
+        >>> session.reset()
+        >>> session.running()["httpd"]
+        ['node1']
+        """
         self.seek(0)
 
     def fork(self, name: str = "") -> Self:
@@ -864,30 +972,35 @@ class Session(VerbMixin):
         >>> session.running()["httpd"]
         ['node1']
         """
-        twin = object.__new__(type(self))
-        twin.header = dict(self.header)
-        twin.name = name
-        twin._scenario_world, twin._setup_steps, twin._initial_world = (
+        duplicate = object.__new__(type(self))
+        duplicate.header = dict(self.header)
+        duplicate.name = name
+        duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
             self._scenario_world,
             self._setup_steps,
             self._initial_world,
         )
-        twin._steps = list(self._steps)
-        twin._undone = []
-        twin._listeners = []
-        twin._group_start = None
-        twin._timeline = self._timeline.copy() if self._timeline else None
-        return twin
+        duplicate._steps = list(self._steps)
+        duplicate._undone = []
+        duplicate._listeners = []
+        duplicate._group_start = None
+        duplicate._timeline = self._timeline.copy() if self._timeline else None
+        return duplicate
 
     # -- saving -------------------------------------------------------------------------------------------------------
 
     def dumps(self) -> str:
-        """Serialize the session.
+        r"""Serialize the session.
 
         Returns
         -------
         str
             JSON Lines: the header, then one input per line. Undone inputs are omitted.
+
+        Examples
+        --------
+        >>> Session("bare").dumps()
+        '{"hasim": 1, "scenario": "bare", "lang": "en"}\n'
         """
         return format_session_file(self.header, (step.input for step in self._steps))
 
@@ -903,6 +1016,14 @@ class Session(VerbMixin):
         ------
         OSError
             If writing fails. An existing file is then unchanged.
+
+        Examples
+        --------
+        >>> from tempfile import TemporaryDirectory
+        >>> with TemporaryDirectory() as directory:
+        ...     Session("bare").save(f"{directory}/session.jsonl")
+        ...     Session.load(f"{directory}/session.jsonl").scenario
+        'bare'
         """
         get_storage().write(str(path), self.dumps())
 
@@ -928,21 +1049,21 @@ class Session(VerbMixin):
         ------
         SessionError
             If the text is not a session file.
-        Unplayable
-            If an input is invalid or exceeds the limit. Its ``beginning`` is the session up to there.
+        ReplayError
+            If an input is invalid or exceeds the limit. Its ``partial_session`` is the session up to there.
 
         Examples
         --------
         >>> Session.loads(Session("bare").dumps()).scenario
         'bare'
         """
-        head, rows = parse_session_file(text)
+        header, rows = parse_session_file(text)
         with limit_execution(_REPLAY_BUDGET_INPUTS):
             try:
-                session = cls.from_header({name: value for name, value in head.items() if name != AUTOSAVE_KEY})
+                session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
             except BudgetExceeded:
                 raise SessionError("its configuration is more work than a session may be") from None
-            for played, (number, data) in enumerate(rows, 1):
+            for count, (number, data) in enumerate(rows, 1):
                 try:
                     session.apply(data)
                     spend()
@@ -952,7 +1073,7 @@ class Session(VerbMixin):
                     reason = "up to here it is more work than a session may be"
                     raise ReplayError(f"line {number}: {reason}", session) from None
                 if progress is not None:
-                    progress(played, len(rows))
+                    progress(count, len(rows))
         return session
 
     def to_link(self) -> str:
@@ -977,7 +1098,7 @@ class Session(VerbMixin):
 
     @classmethod
     def from_link(cls, text: str) -> Session:
-        """Replay a session that `link` encoded.
+        """Replay a session that `to_link` encoded.
 
         Parameters
         ----------
@@ -993,6 +1114,11 @@ class Session(VerbMixin):
         ------
         SessionError
             If the text contains no valid session.
+
+        Examples
+        --------
+        >>> Session.from_link("hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A").running()["httpd"]
+        ['node2']
         """
         return cls.loads(decode_link(text))
 
@@ -1016,6 +1142,10 @@ class Session(VerbMixin):
             If the file cannot be read.
         SessionError
             If its content is invalid.
+
+        See Also
+        --------
+        save : Write a session file, with an example.
         """
         return cls.loads(get_storage().read(str(path)))
 
@@ -1026,8 +1156,15 @@ class Session(VerbMixin):
 
         Returns
         -------
-        list of Record
+        list of EventRecord
             Oldest first. ``time`` is in simulated milliseconds.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> [record.node for record in session.records() if record.kind == "monitor-failed"]
+        ['node1']
         """
         return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
 
@@ -1190,11 +1327,9 @@ class Session(VerbMixin):
         """
         from hasim.explain import list_scores
 
-        found = self.cib(node)
+        copy = self.cib(node)
         rows = (
-            list_scores(found, int(self.timestamp()), zone=get_timezone(self.world.timezone))
-            if found is not None
-            else []
+            list_scores(copy, int(self.timestamp()), zone=get_timezone(self.world.timezone)) if copy is not None else []
         )
         return build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
 
@@ -1222,8 +1357,8 @@ class Session(VerbMixin):
 
         Returns
         -------
-        Answer or Receipt
-            An Answer, whose text has the cause in its first line, or a Receipt if `node` is given.
+        Explanation or ScoreBreakdown
+            An Explanation, whose text has the cause in its first line, or a ScoreBreakdown if `node` is given.
 
         Raises
         ------
@@ -1263,7 +1398,7 @@ class Session(VerbMixin):
 
         Returns
         -------
-        list of Answer
+        list of Explanation
             Empty if the cluster is healthy, or if no node is running Pacemaker.
 
         Examples
@@ -1308,7 +1443,7 @@ class Session(VerbMixin):
 
         if node is None:
             return list(self.why(resource, lang=lang).remedies)
-        known, where = collect_runtime_facts(self.world), get_timezone(self.world.timezone)
+        facts, timezone = collect_runtime_facts(self.world), get_timezone(self.world.timezone)
         now, lang = int(self.timestamp()), self._choose_language(lang)
         return suggest_remedies(
             _require_subject(self.world, resource, node, lang),
@@ -1316,8 +1451,8 @@ class Session(VerbMixin):
             resource,
             node,
             lang=lang,
-            facts=known,
-            zone=where,
+            facts=facts,
+            zone=timezone,
         )
 
     def _choose_language(self, lang: str) -> str:
@@ -1335,18 +1470,18 @@ def _require_subject(world: World, name: str, node: str | None, lang: str) -> Ci
         kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
         check_name(kind, name, [*index_resources(cluster), *nodes], lang)
     if node is not None:
-        check_name("node", node, [one.name for one in cluster.nodes], lang)
+        check_name("node", node, [node.name for node in cluster.nodes], lang)
     return copy
 
 
-def _mask_secrets(head: Mapping[str, Any]) -> dict[str, Any]:
-    """Remove the passwords of a user's own cluster from a head, in `get_node_cib` as well as in `configure`."""
-    cleaned = dict(head)
-    if cleaned.get("scenario") != "own":
-        return cleaned  # the other scenarios have fence devices that need their passwords
-    if isinstance(cleaned.get("cib"), str):
-        cib, found = mask_cib(Cib.parse(cleaned["cib"]))
-        cleaned |= {"cib": cib.text()} if found else {}
-    if isinstance(cleaned.get("configure"), str):
-        cleaned["configure"] = mask_text(cleaned["configure"])
-    return cleaned
+def _mask_secrets(header: Mapping[str, Any]) -> dict[str, Any]:
+    """Mask the passwords in the ``cib`` and ``configure`` of an imported cluster."""
+    result = dict(header)
+    if result.get("scenario") != "own":
+        return result  # the simulated fence devices of other scenarios check their passwords
+    if isinstance(result.get("cib"), str):
+        cib, has_secrets = mask_cib(Cib.parse(result["cib"]))
+        result |= {"cib": cib.text()} if has_secrets else {}
+    if isinstance(result.get("configure"), str):
+        result["configure"] = mask_text(result["configure"])
+    return result

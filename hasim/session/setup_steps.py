@@ -1,4 +1,4 @@
-"""What was done to a cluster before a session begins, as for an exercise that starts with a broken one."""
+"""Inputs that run before a session's history starts, such as the fault of a troubleshooting exercise."""
 
 from __future__ import annotations
 
@@ -12,23 +12,17 @@ from hasim.session.inputs import SessionError, parse_input
 from hasim.session.steps import Step, run_step
 
 SETUP_KEY: Final = "prepared"
-"""The key of a session's head for the inputs that belong to its starting point.
-
-They are no part of its history: nothing that goes back takes them back, and nothing that lists what was done has them.
-"""
+"""The header key for setup inputs. They are not part of the history and cannot be undone."""
 
 
-def run_setup_steps(world: World, head: Mapping[str, Any]) -> tuple[Step, ...]:
-    """The steps of that key, played from `world`. Raises SessionError.
-
-    After the last one, the shells do not remember the commands: whoever typed them was somebody else.
-    """
-    given = head.get(SETUP_KEY) or []
-    if not isinstance(given, list):
+def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]:
+    """Run the header's setup inputs, then clear the shell histories. Raises SessionError."""
+    inputs = header.get(SETUP_KEY) or []
+    if not isinstance(inputs, list):
         raise SessionError(f"{SETUP_KEY} must be a list of inputs")
     steps: list[Step] = []
-    for each in given:
-        steps.append(run_step(world, parse_input(each, world.machines)))
+    for session_input in inputs:
+        steps.append(run_step(world, parse_input(session_input, world.machines)))
         world = steps[-1].world
         spend()
     return (*steps[:-1], replace(steps[-1], world=_clear_shell_histories(world))) if steps else ()

@@ -1,7 +1,8 @@
-"""A small session as a short text for mail, chat and the address bar: ``hasim1.DATA.CHECK``.
+"""Encoding of a session as a short text for URLs and email: ``hasim1.DATA.CHECK``.
 
-DATA is the session file, compressed with a dictionary of typical content and encoded as URL-safe base64; CHECK is its
-checksum. The number after ``hasim`` is the version of the format. The dictionary must never change within a version.
+DATA is the session file, deflated with a preset dictionary and encoded as URL-safe base64. CHECK is its CRC-32.
+The
+number is the format version; changing the dictionary requires a new version.
 """
 
 from __future__ import annotations
@@ -44,25 +45,27 @@ _PREFIX_PATTERN: Final = re.compile(r"hasim\d+\.", re.ASCII)
 
 
 class LinkError(SessionError):
-    """A text that contains no valid session, or a session that is too large for a link."""
+    """A link is invalid, or a session is too large for a link."""
 
 
 def is_link(text: str) -> bool:
-    """Whether a text looks like a session link, valid or not: the text itself, or the part after ``#``, begins so."""
+    """Return whether a text, or its URL fragment, starts like a session link."""
     return _PREFIX_PATTERN.match(text.strip().rpartition("#")[2]) is not None
 
 
 def encode_link(session_file: str) -> str:
-    """Return the short text for a session file. Raises LinkError if it would be too long."""
-    head, rows = parse_session_file(session_file)
-    last = len(rows) - 1  # only the last input keeps its END remark, to save space
-    inputs = [{k: v for k, v in data.items() if k != CHECKSUM_KEY or n == last} for n, (_, data) in enumerate(rows)]
-    lines = [head, *inputs]
-    dense = "".join(json.dumps(line, ensure_ascii=False, separators=(",", ":")) + "\n" for line in lines).encode()
-    packer = zlib.compressobj(9, zlib.DEFLATED, -zlib.MAX_WBITS, 9, zdict=_DICTIONARY)
-    data = packer.compress(dense) + packer.flush()
+    """Encode the text of a session file. Raises LinkError if the result is too long."""
+    header, rows = parse_session_file(session_file)
+    last = len(rows) - 1  # only the last input keeps its checksum, to save space
+    inputs = [
+        {k: v for k, v in data.items() if k != CHECKSUM_KEY or index == last} for index, (_, data) in enumerate(rows)
+    ]
+    lines = [header, *inputs]
+    compact = "".join(json.dumps(line, ensure_ascii=False, separators=(",", ":")) + "\n" for line in lines).encode()
+    compressor = zlib.compressobj(9, zlib.DEFLATED, -zlib.MAX_WBITS, 9, zdict=_DICTIONARY)
+    data = compressor.compress(compact) + compressor.flush()
     text = f"hasim{VERSION}.{_encode_base64(data)}.{_compute_checksum(data)}"
-    if len(text) > MAX_CHARACTERS or len(dense) > MAX_BYTES:
+    if len(text) > MAX_CHARACTERS or len(compact) > MAX_BYTES:
         raise LinkError(
             f"this session is too large for a link: it would have {len(text)} characters, at most {MAX_CHARACTERS} "
             "are allowed; pass on the session file instead"
@@ -71,46 +74,46 @@ def encode_link(session_file: str) -> str:
 
 
 def decode_link(text: str) -> str:
-    """Return the session file from a short text, which may be part of a link or a mail. Raises LinkError."""
-    dense = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])
-    found = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(dense)
-    if found is None:
+    """Find a link in a text and return its session file. Raises LinkError."""
+    unwrapped = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])
+    match = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(unwrapped)
+    if match is None:
         if _PREFIX_PATTERN.search(text):
             raise LinkError("the link is cut off: its end is missing")
         raise LinkError('this is no link to a session: it has no part such as "hasim1.DATA.CHECK"')
-    data = _decode_payload(found)
-    if data is None and _LINK_PATTERN.search(dense):  # a mail program may have wrapped it
-        data = _decode_payload(_LINK_PATTERN.search(dense) or found)
+    data = _decode_payload(match)
+    if data is None and _LINK_PATTERN.search(unwrapped):  # a mail program may have wrapped it
+        data = _decode_payload(_LINK_PATTERN.search(unwrapped) or match)
     if data is None:
         raise LinkError("the link was changed or cut off on its way: its check sum is wrong")
     return _inflate(data)
 
 
-def _decode_payload(found: re.Match[str]) -> bytes | None:
-    """The decoded data; None if the checksum is wrong. Raises LinkError for another version or a too long text."""
-    version, body, check = found.groups()
+def _decode_payload(match: re.Match[str]) -> bytes | None:
+    """Return the compressed data, or None if it is corrupt. Raises LinkError for a wrong version or length."""
+    version, body, checksum = match.groups()
     if version != str(VERSION):
         raise LinkError(f"the link has version {version[:9]}, this hasim reads version {VERSION}")
-    if len(found[0]) > MAX_CHARACTERS:
+    if len(match[0]) > MAX_CHARACTERS:
         raise LinkError(f"the link is longer than {MAX_CHARACTERS} characters")
     try:
         data = urlsafe_b64decode(body + "=" * (-len(body) % 4))
     except ValueError:
         return None
-    return data if _compute_checksum(data) == check else None
+    return data if _compute_checksum(data) == checksum else None
 
 
 def _inflate(data: bytes) -> str:
-    unpacker = zlib.decompressobj(-zlib.MAX_WBITS, zdict=_DICTIONARY)
+    decompressor = zlib.decompressobj(-zlib.MAX_WBITS, zdict=_DICTIONARY)
     try:
-        dense = unpacker.decompress(data, MAX_BYTES)
+        content = decompressor.decompress(data, MAX_BYTES)
     except zlib.error:
         raise LinkError("the link's content is damaged") from None
-    if not unpacker.eof:
-        size = f"more than {MAX_BYTES // 1024} KiB" if unpacker.unconsumed_tail else "an incomplete text"
+    if not decompressor.eof:
+        size = f"more than {MAX_BYTES // 1024} KiB" if decompressor.unconsumed_tail else "an incomplete text"
         raise LinkError(f"the link unpacks to {size}: refused")
     try:
-        return dense.decode()
+        return content.decode()
     except UnicodeDecodeError:
         raise LinkError("the link's content is no text") from None
 

@@ -125,7 +125,7 @@ class StateSampler:
             return
         self._configuration = section
         sections = (cib.resources, cib.rsc_defaults) if cib is not None else ()
-        self._has_date_rules = any(child.tag == "date_expression" for each in sections for child in each.walk())
+        self._has_date_rules = any(child.tag == "date_expression" for section in sections for child in section.walk())
         catalog = _read_catalog(cib, world) if cib is not None else ResourceCatalog()
         if catalog != self._catalog:
             self._catalog, self._machines, self._assessed = catalog, {}, None
@@ -154,14 +154,17 @@ def _explain_outage(service: Service, served: ServiceState, activity: Mapping[st
 def _read_catalog(cib: Cib, world: World | MutableCluster) -> ResourceCatalog:
     cluster = unpack_cached(cib, int(world.now), world.timezone)
     unique = read_unique_instances(cib, int(world.now), world.timezone)
-    parts = {one.id: read_part(one, world.stub_agents, unique.get(one.id, ())) for one in list_primitives(cib)}
+    parts = {
+        primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        for primitive in list_primitives(cib)
+    }
     configured = tuple(parts)
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
     for bundle in cluster.resources:
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
             containers = [replica.container for replica in bundle.replicas]
             template = containers[0].element.with_attributes({"id": bundle.id})
-            parts[bundle.id] = read_part(template, world.stub_agents, (one.id for one in containers))
+            parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
             if containers[0].id in enabled:
                 enabled.add(bundle.id)
     promoted_max = {

@@ -1,4 +1,4 @@
-"""One step of a session: an input, its result, and the world after it."""
+"""Application of one input to a world, which yields a history entry."""
 
 from __future__ import annotations
 
@@ -25,7 +25,26 @@ _INTERRUPTED = CommandResult("", "^C\n", 130)
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One input, its result, and the world after it; `settled` is False if settling reached its time limit."""
+    """An entry in the history of a session.
+
+    Attributes
+    ----------
+    input : SessionInput
+        The input; its ``action`` can be passed to `Session.apply`.
+    result : CommandResult
+        Output and exit status. The output is empty unless a command ran or a write failed.
+    world : World
+        The state after the input.
+    settled : bool
+        False if settling reached its time limit or the input was interrupted.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> step = Session("bare").wait(30)
+    >>> step.input.to_json(), step.result.exit
+    ({'wait': 30}, 0)
+    """
 
     input: SessionInput
     result: CommandResult
@@ -34,17 +53,24 @@ class Step:
 
     @property
     def records(self) -> tuple[EventRecord, ...]:
-        """The records of the visible events during this input."""
+        """The events that occurred during this input, with times in simulated milliseconds."""
         return self.world.records
 
     def to_json(self) -> dict[str, Any]:
-        """The object that `hasim play --json` prints for this input."""
-        seen = {node: _serialize_view(found) for node, found in read_statuses(self.world).items()}
-        first: Mapping[str, Any] = next(iter(seen.values()), {})
-        answer = {"stdout": self.result.stdout, "stderr": self.result.stderr, "exit": self.result.exit}
+        """Return the object that ``hasim play --json`` prints for this input.
+
+        Returns
+        -------
+        dict
+            ``stdout``, ``stderr``, ``exit``, ``time`` (seconds), ``settled``, ``running``, ``views`` by node, and the
+            ``nodes``, ``resources`` and ``failcounts`` of the first view.
+        """
+        node_views = {node: _serialize_view(view) for node, view in read_statuses(self.world).items()}
+        first: Mapping[str, Any] = next(iter(node_views.values()), {})
+        output = {"stdout": self.result.stdout, "stderr": self.result.stderr, "exit": self.result.exit}
         state = {"time": self.world.time / 1000, "settled": self.settled, "running": find_running(self.world)}
         top = {name: first.get(name, {}) for name in ("nodes", "resources", "failcounts")}
-        return {**answer, **state, "views": seen, **top}
+        return {**output, **state, "views": node_views, **top}
 
     def __repr__(self) -> str:
         action = ", ".join(f"{key}={value!r}" for key, value in SessionInput(self.input.action).to_json().items())
@@ -55,41 +81,41 @@ class Step:
 
 
 def count_joined(steps: Iterable[Step]) -> int:
-    """Count the leading steps that continue a group of inputs."""
+    """Count the leading steps that continue an undo group."""
     return sum(1 for _ in takewhile(lambda step: step.input.is_joined, steps))
 
 
 def find_last_group(steps: Sequence[Step]) -> int:
-    """Return the index at which the last group of inputs, such as a click, starts."""
+    """Return the index of the first step of the last undo group."""
     return max(len(steps) - count_joined(reversed(steps)) - 1, 0)
 
 
-def _serialize_view(found: ClusterStatus) -> dict[str, Any]:
-    """A node's view as plain JSON data; resources with an operation in progress have no role in it."""
+def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
+    """Convert a view to JSON data, omitting the roles of resources with a pending operation."""
     names = ("dc", "quorate", "nodes", "resources", "failcounts", "attributes")
-    return {name: getattr(found, name) for name in names} | {"resources": found.settled}
+    return {name: getattr(view, name) for name in names} | {"resources": view.settled}
 
 
-def run_step(world: World, given: SessionInput, watch: Callable[[MutableCluster], bool] | None = None) -> Step:
-    """Play one input on a world, which itself is not changed.
+def run_step(world: World, session_input: SessionInput, watch: Callable[[MutableCluster], bool] | None = None) -> Step:
+    """Apply an input to a copy of `world`, interrupting it if it exceeds its event budget.
 
-    Every input has a budget (:mod:`hasim.linux.execution_budget`): if it causes too many events, it is interrupted.
-    `watch` is called with the stage before each event, and at the end. It may look, and change nothing; where it says
-    true, the input ends there, as if it had reached its limit. The machines of a world that is watched write no logs.
+    `watch` is a read-only callback that runs before each event and at the end. Returning True interrupts the
+    input.
+    Machines write no logs while they are watched.
     """
     stage = MutableCluster(world) if watch is None else _ObservedWorld(world, watch)
     try:
         with limit_execution():
-            result, settled = apply_input(stage, given)
+            result, settled = apply_input(stage, session_input)
     except BudgetExceeded:
         result, settled = _INTERRUPTED, False
     if watch is not None:
         watch(stage)
-    return Step(given, result, stage.freeze(), settled)
+    return Step(session_input, result, stage.freeze(), settled)
 
 
 class _ObservedWorld(MutableCluster):
-    """A stage that somebody watches."""
+    """A mutable world that calls a callback before each event."""
 
     logs = False
 
@@ -98,21 +124,18 @@ class _ObservedWorld(MutableCluster):
         self._watch = watch
 
     def step(self) -> bool:
-        """Play the next event, unless it is to end here."""
+        """Process the next event, unless the callback interrupts."""
         if self._watch(self):
             raise BudgetExceeded
         return super().step()
 
 
-def replay_snapshots(world: World, given: SessionInput, counts: Collection[int]) -> dict[int, World]:
-    """The worlds at certain moments during an input: for each of `counts`, when there are so many records.
-
-    The input is played again for this, up to the last of these moments, so that no session has to store them.
-    """
+def replay_snapshots(world: World, session_input: SessionInput, counts: Collection[int]) -> dict[int, World]:
+    """Replay an input and return the world at each of the given event counts."""
     stage = _SnapshotWorld(world, counts)
     try:
         with limit_execution():
-            apply_input(stage, given)
+            apply_input(stage, session_input)
         stage.take_snapshots()
     except (_SnapshotsComplete, BudgetExceeded):
         pass
@@ -120,11 +143,11 @@ def replay_snapshots(world: World, given: SessionInput, counts: Collection[int])
 
 
 class _SnapshotsComplete(BaseException):
-    """Raised when all wanted moments have been reached; a BaseException, so that no simulated command catches it."""
+    """Ends a replay early. It derives from BaseException so that no simulated command catches it."""
 
 
 class _SnapshotWorld(MutableCluster):
-    """A stage that stores its world at certain moments."""
+    """A mutable world that takes snapshots at given event counts."""
 
     def __init__(self, world: World, counts: Collection[int]) -> None:
         super().__init__(world)
@@ -132,27 +155,27 @@ class _SnapshotWorld(MutableCluster):
         self._pending_counts = sorted(set(counts), reverse=True)
 
     def take_snapshots(self) -> None:
-        """Store the present world if it is one of the wanted moments."""
+        """Take the snapshots that are due."""
         while self._pending_counts and self._pending_counts[-1] <= len(self.records):
             self.snapshots[self._pending_counts.pop()] = self.freeze()
         if not self._pending_counts:
             raise _SnapshotsComplete
 
     def step(self) -> bool:
-        """Play the next event."""
-        self.take_snapshots()  # for what was done since the last event
+        """Process the next event."""
+        self.take_snapshots()  # the command may have emitted events since the last step
         stepped = super().step()
         self.take_snapshots()
         return stepped
 
 
-def apply_input(stage: MutableCluster, given: SessionInput) -> tuple[CommandResult, bool]:
-    """Play an input; return its result, and whether settling ended before its time limit."""
-    match given.action:
-        case RunAction(at, line):
-            return run_line(stage, at, line), True
-        case WriteAction(at, path, text):
-            return _save_file(stage, at, path, text), True
+def apply_input(stage: MutableCluster, session_input: SessionInput) -> tuple[CommandResult, bool]:
+    """Apply an input in place; return its result and whether the cluster settled in time."""
+    match session_input.action:
+        case RunAction(node, line):
+            return run_line(stage, node, line), True
+        case WriteAction(node, path, text):
+            return _save_file(stage, node, path, text), True
         case WaitAction(seconds):
             stage.wait(round(seconds * 1000))
         case SettleAction():
@@ -163,7 +186,7 @@ def apply_input(stage: MutableCluster, given: SessionInput) -> tuple[CommandResu
 
 
 def _save_file(stage: MutableCluster, node: str, path: str, text: str) -> CommandResult:
-    """Save a file as an editor does; the result has the error message if that fails."""
+    """Write a file, reporting a failure in the result."""
     try:
         write_file(stage, node, path, text)
     except ValueError as error:

@@ -1,7 +1,6 @@
-"""Where sessions are saved.
+"""The storage backend for session files.
 
-Sessions, and all packages below them, touch no real files. `hasim.host_files` installs the storage for real files when the
-package is loaded; a program can install another one.
+The simulation never accesses real files. Importing `hasim` installs the backend from `hasim.host`.
 """
 
 from __future__ import annotations
@@ -10,28 +9,28 @@ from typing import Protocol
 
 
 class Storage(Protocol):
-    """Stores texts by path."""
+    """A store of texts by path. All methods raise OSError on failure."""
 
     def read(self, path: str) -> str:
-        """Return the text at `path`. Raises OSError if that fails."""
+        """Return the text at `path`."""
 
     def write(self, path: str, text: str) -> None:
-        """Store `text` at `path`, all of it or nothing. Raises OSError if that fails."""
+        """Replace the text at `path` atomically."""
 
     def append(self, path: str, text: str) -> None:
-        """Append `text` to the text at `path`. Raises OSError if that fails; a crash may leave a part of it."""
+        """Append to the text at `path`. A crash may leave a partial write."""
 
 
 _current: list[Storage] = []
 
 
 def set_storage(storage: Storage) -> None:
-    """Use this storage from now on."""
+    """Install a storage backend."""
     _current[:] = [storage]
 
 
 def get_storage() -> Storage:
-    """The storage in use. Raises OSError if none is installed."""
+    """Return the installed backend. Raises OSError if there is none."""
     if not _current:
         raise OSError("no storage is installed here: sessions cannot be saved or loaded")
     return _current[0]

@@ -162,15 +162,15 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
     # A primitive that was later added to a group is reported as part of that group only.
     nested = catalogs[0].resources.keys() - set(catalogs[0].services)
-    services = (name for each in catalogs for name in each.services if name not in each.disabled | nested)
+    services = (name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested)
     return Timeline(
         start=samples[0].time,
         end=world.time / 1000,
         nodes=tuple(world.machines),
-        primitives=tuple(dict.fromkeys(name for each in catalogs for name in each.primitives)),
-        resources=tuple(dict.fromkeys(name for each in catalogs for name in each.resources)),
+        primitives=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.primitives)),
+        resources=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.resources)),
         services=tuple(dict.fromkeys(services)),
-        cloned=frozenset(name for each in catalogs for name, service in each.resources.items() if service.clone),
+        cloned=frozenset(name for catalog in catalogs for name, service in catalog.resources.items() if service.clone),
         placement=tuple(PlacementInterval(*key, role, start, end) for key, role, start, end in placement),
         fail_counts=tuple(change for trace in traces for change in trace.fail_counts),
         thresholds=tuple(ThresholdInterval(*row) for row in thresholds),

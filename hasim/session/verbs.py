@@ -97,15 +97,19 @@ class VerbMixin(ABC):
         >>> session.view().failcounts
         {'httpd': {'node1': 1}}
         """
-        found = self._get_resource(resource)
-        targets = list(find_kill_targets(self.world, found))
+        selected = self._get_resource(resource)
+        targets = list(find_kill_targets(self.world, selected))
         if node is not None:
             self._check_node(node)
             carrier = self.world.network.get_carrier
-            targets = [one for one in targets if one.node == node or (found.bundle and carrier(one.node) == node)]
+            targets = [
+                target
+                for target in targets
+                if target.node == node or (selected.bundle and carrier(target.node) == node)
+            ]
         if not targets:
             key = "not_running" if node is None else "not_running_on"
-            if {leaf.is_fence_device for leaf in found.leaves()} == {True}:
+            if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
                 key = "fence_device"
             raise VerbError(translate(f"session.{key}", self.lang, resource=resource, node=node))
         with self._record(settle) as draft:
@@ -184,10 +188,10 @@ class VerbMixin(ABC):
         >>> session.running()["httpd"]
         ['node2']
         """
-        found = self._get_movable(resource)
+        movable = self._get_movable(resource)
         self._check_node(node)
-        scope = "promotable" if found.promotable else "resource"
-        self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=found.id, node=node)
+        scope = "promotable" if movable.promotable else "resource"
+        self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=movable.id, node=node)
 
     def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Remove the location constraints that `move` added.

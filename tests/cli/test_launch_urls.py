@@ -1,4 +1,4 @@
-"""Links to a lesson: what a browser would take out of them is what was meant."""
+"""Tests for the Binder, JupyterHub and JupyterLite links to a lesson."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Small clusters with a status, written by hand."""
+"""Builders for small CIBs with a status section."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ NO_PARAMETERS = "f2317cad3d54cec5d7d7aa7d0bf35cf8"
 
 
 def build_primitive(name: str) -> str:
-    """The element of a primitive."""
+    """Return the XML of a Dummy primitive."""
     return f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"/>'
 
 
 def build_history(name: str, *results: tuple[str, int]) -> str:
-    """What a node knows of a resource: (operation, exit status) in order; a monitor is one that recurs."""
+    """Return the XML of a resource history: a start, then these (operation, exit status) results."""
     entries = []
     for call, (operation, rc) in enumerate((("start", 0), *results), 5):
         interval, status = 10_000 if operation == "monitor" else 0, 4 if rc else 0
@@ -37,13 +37,10 @@ def build_cluster(
     meta: Mapping[str, str] | None = None,
     attributes: Mapping[tuple[str, str], str] | None = None,
 ) -> Cib:
-    """Nodes by name with the histories of their resources.
-
-    `meta` are the defaults of all resources, `attributes` the transient attributes by (node, name).
-    """
+    """Build a CIB from histories by node, resource defaults, and transient attributes by (node, name)."""
     nodes = "".join(f'<node id="{number}" uname="{name}"/>' for number, name in enumerate(histories, 1))
     pairs = "".join(f'<nvpair id="m-{name}" name="{name}" value="{value}"/>' for name, value in (meta or {}).items())
-    said = {
+    values = {
         node: "".join(
             f'<nvpair id="{node}-{number}" name="{name}" value="{value}"/>'
             for number, ((where, name), value) in enumerate((attributes or {}).items())
@@ -53,9 +50,9 @@ def build_cluster(
     }
     states = "".join(
         f'<node_state id="{number}" uname="{name}" in_ccm="true" crmd="online" join="member" expected="member">'
-        f'<lrm id="{number}"><lrm_resources>{known}</lrm_resources></lrm><transient_attributes id="{number}">'
-        f'<instance_attributes id="s-{number}">{said[name]}</instance_attributes></transient_attributes></node_state>'
-        for number, (name, known) in enumerate(histories.items(), 1)
+        f'<lrm id="{number}"><lrm_resources>{history}</lrm_resources></lrm><transient_attributes id="{number}">'
+        f'<instance_attributes id="s-{number}">{values[name]}</instance_attributes></transient_attributes></node_state>'
+        for number, (name, history) in enumerate(histories.items(), 1)
     )
     return Cib.parse(
         f"""<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.2" have-quorum="1" dc-uuid="1"

@@ -1,4 +1,4 @@
-"""The first line of an answer says what is about to happen, and names a cause."""
+"""The first line of an explanation states the planned action and its cause."""
 
 from __future__ import annotations
 
@@ -49,18 +49,18 @@ FAILED = build_history("d", ("monitor", 7))
         ),
     ],
 )
-def test_it_names_what_is_to_come_and_why(resources: str, histories: dict[str, str], about: str, cause: str) -> None:
+def test_planned_action_and_cause(resources: str, histories: dict[str, str], about: str, cause: str) -> None:
     assert explain_resource(build_cluster(resources, histories), NOW, about).cause == cause
 
 
-def test_a_resource_leaves_its_node_for_what_keeps_it_off_there() -> None:
+def test_move_is_explained_by_ban_on_old_node() -> None:
     failures = {("n1", "fail-count-d#monitor_10000"): "1", ("n1", "last-failure-d#monitor_10000"): str(NOW)}
     cib = build_cluster(build_primitive("d"), {"n1": FAILED, "n2": ""}, {"migration-threshold": "1"}, failures)
     cause = "d is to leave n1 for n2: d failed too often on n1 (fail count 1, migration-threshold 1)."
     assert explain_resource(cib, NOW, "d").cause == cause
 
 
-def test_a_promotion_that_is_to_come_is_told() -> None:
+def test_planned_promotion() -> None:
     clone = CLONE.replace("<primitive", f"{PROMOTABLE}<primitive")
     cib = build_cluster(
         clone, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "master-d"): "10"}
@@ -68,15 +68,15 @@ def test_a_promotion_that_is_to_come_is_told() -> None:
     assert explain_resource(cib, NOW, "c").cause == "d is to be promoted on n2: promotion score set by its agent (10)."
 
 
-def test_an_instance_that_still_runs_is_to_be_stopped() -> None:
+def test_planned_stop_of_clone_instance() -> None:
     cib = build_cluster(
         CLONE, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "standby"): "on"}
     )
     assert explain_resource(cib, NOW, "d:1").cause == "d is to be stopped on n2: n2 is in standby."
 
 
-def test_a_failed_stop_is_blamed_on_the_resource_that_has_it() -> None:
+def test_failed_stop_of_other_member_is_named() -> None:
     stuck = build_history("d") + build_history("e", ("stop", 1))
-    answer = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
-    assert "the stop of e failed on n1" in answer.cause
-    assert answer.cause.startswith("d is to be stopped on n1 and cannot be")
+    explanation = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
+    assert "the stop of e failed on n1" in explanation.cause
+    assert explanation.cause.startswith("d is to be stopped on n1 and cannot be")

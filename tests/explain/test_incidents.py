@@ -18,9 +18,9 @@ from tests.support import DATA
 from tests.support.scheduler_oracle import run_simulated
 
 
-def get_headline(answer: object) -> str:
+def get_headline(explanation: object) -> str:
     """Return the beginning of an explanation, which must name the cause."""
-    return str(answer).strip().partition("\n")[0][:300]
+    return str(explanation).strip().partition("\n")[0][:300]
 
 
 def check_output(output: str, expected: str) -> None:
@@ -53,7 +53,7 @@ class IncidentReplay:
         assert result.exit == 0, result.stderr
         self.session.settle()
         details = [record.details for record in self.session.records()[start:] if record.kind == "operation"]
-        self.operations = [(each["resource"], each["operation"]) for each in details]
+        self.operations = [(event["resource"], event["operation"]) for event in details]
         assert not (self.quiet and {"start", "stop"} & {operation for _, operation in self.operations})
 
     def explain(self, resource: str, from_file: bool) -> str:

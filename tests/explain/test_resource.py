@@ -1,4 +1,4 @@
-"""Each kind of trouble is told by its true cause, and the first remedy removes it."""
+"""Each kind of problem is explained by its root cause, and the first remedy addresses it."""
 
 from __future__ import annotations
 
@@ -17,24 +17,24 @@ LOST = ("fault", "n1")
 
 @dataclass(frozen=True, slots=True)
 class ProblemCase:
-    """A configuration, what is done (a line typed on n1, or a node that loses its power), and what the answer holds."""
+    """A configuration, the commands on n1 or power failures that break it, and the expected texts."""
 
     name: str
     configure: str
     about: str
     cause: str
     remedy: str = ""
-    deeds: tuple[str | tuple[str, str], ...] = ()
+    steps: tuple[str | tuple[str, str], ...] = ()
 
     def session(self) -> Session:
-        """The cluster in trouble."""
+        """Return the broken cluster."""
         session = parse_config((NODES + self.configure).encode()).create_session()
         session.settle()
-        for deed in self.deeds:
-            if isinstance(deed, str):
-                assert session.run("n1", deed).exit == 0
+        for step in self.steps:
+            if isinstance(step, str):
+                assert session.run("n1", step).exit == 0
             else:
-                session.fault("power-off", node=deed[1])
+                session.fault("power-off", node=step[1])
                 session.wait(60)
             session.settle()
         return session
@@ -42,7 +42,7 @@ class ProblemCase:
 
 DUMMY = f"primitive d Dummy op monitor interval=10\n{NO_FENCING}"
 DEVICE = 'primitive f stonith:fence_ipmilan params ip=10.0.0.9 username=x pcmk_host_list="{hosts}"\n'
-TROUBLES = (
+PROBLEMS = (
     ProblemCase(
         "no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"
     ),
@@ -102,25 +102,25 @@ TROUBLES = (
 )
 
 
-@pytest.mark.parametrize("trouble", TROUBLES, ids=lambda each: each.name)
-def test_the_cause_comes_first_and_so_does_what_removes_it(trouble: ProblemCase) -> None:
-    session = trouble.session()
-    answer = session.why(trouble.about)
-    assert answer.is_problem
-    assert answer.is_proven
-    assert trouble.cause in str(answer).splitlines()[0]
-    assert not trouble.remedy or trouble.remedy in str(answer.remedies[0])
+@pytest.mark.parametrize("problem", PROBLEMS, ids=lambda problem: problem.name)
+def test_cause_and_remedy_come_first(problem: ProblemCase) -> None:
+    session = problem.session()
+    explanation = session.why(problem.about)
+    assert explanation.is_problem
+    assert explanation.is_proven
+    assert problem.cause in str(explanation).splitlines()[0]
+    assert not problem.remedy or problem.remedy in str(explanation.remedies[0])
 
 
-def test_a_protection_is_not_offered_where_the_cause_can_be_removed() -> None:
+def test_unsafe_remedy_is_omitted_if_safe_one_exists() -> None:
     configure = f"primitive db Dummy meta target-role=Stopped\nprimitive app Dummy\norder o db app\n{NO_FENCING}"
     session = ProblemCase("", configure, "", "").session()
-    offered = [str(each) for each in (*session.remedies("app"), *session.remedies("app", "n1"))]
+    offered = [str(remedy) for remedy in (*session.remedies("app"), *session.remedies("app", "n1"))]
     assert offered
-    assert not any("constraint" in each for each in offered)
+    assert not any("constraint" in text for text in offered)
 
 
-def test_the_past_can_be_asked_about() -> None:
+def test_earlier_moment_can_be_explained() -> None:
     session = Session("tutorial")
     session.run("node1", "crm node standby node1")
     session.settle()
@@ -131,7 +131,7 @@ def test_the_past_can_be_asked_about() -> None:
     assert "reason then: node1 is in standby" in session.why("vip").cause
 
 
-def test_what_truly_runs_is_told_where_the_cluster_is_wrong() -> None:
+def test_actual_placement_is_reported_during_split_brain() -> None:
     session = parse_config((NODES + DUMMY).encode()).create_session()
     session.settle()
     session.fault("cut", between=["n1", "n2"])
@@ -141,7 +141,7 @@ def test_what_truly_runs_is_told_where_the_cluster_is_wrong() -> None:
     assert session.remedies("n2") == []
 
 
-def test_unknown_names_are_refused() -> None:
+def test_unknown_names_raise() -> None:
     session = Session("tutorial")
     with pytest.raises(KeyError, match="Unknown resource or node 'nobody'"):
         session.why("nobody")
@@ -150,11 +150,11 @@ def test_unknown_names_are_refused() -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_everything_amiss_is_listed(lang: str) -> None:
+def test_diagnose_lists_all_problems(lang: str) -> None:
     session = Session("tutorial", lang=lang)
     assert session.diagnose() == []
     session.run("node1", "crm resource stop web")
     session.settle()
     session.run("node1", "crm node standby node2")
     session.settle()
-    assert [each.subject for each in session.diagnose()] == ["vip", "node2"]
+    assert [explanation.subject for explanation in session.diagnose()] == ["vip", "node2"]

@@ -1,4 +1,4 @@
-"""Answers are true: without the causes that they name, what was missing is there; the real program agrees."""
+"""Removing the causes of an explanation solves the problem, in hasim and in the real ``crm_simulate``."""
 
 from __future__ import annotations
 
@@ -19,59 +19,60 @@ from tests.explain.verifier import ExplanationVerifier
 from tests.support import list_recordings, require_program
 from tests.support.cib_strategies import NOW, clusters, make_settings
 
-SHARE = int(os.environ.get("HASIM_SHARE") or "20")
-"""Of the recorded documents, every so many; 1 for all."""
-MOST = 6
-"""Resources that are asked about in one document."""
-LARGE = 150_000
-"""Bytes of a document whose troubles take too long to ask about all."""
-LEAST = 0.8
-"""The share of answers that is proven at least; of some thousand it is more than nine in ten."""
+STRIDE = int(os.environ.get("HASIM_SHARE") or "20")
+"""Test every nth recorded CIB."""
+MAX_RESOURCES = 6
+"""The number of resources to explain per CIB."""
+MAX_BYTES = 150_000
+"""The size in bytes above which a CIB takes too long to explain completely."""
+MIN_PROVEN_SHARE = 0.8
+"""The minimum share of proven explanations; in large samples it exceeds 0.9."""
 NAMED_SINCE = (3, 0, 13)
 
 
-def ask_about(judge: ExplanationVerifier, name: str, cib: Cib, now: int, path: Path | None = None) -> None:
-    """Ask about some resources of a document; with a path, let the real program confirm."""
+def verify_sample(verifier: ExplanationVerifier, name: str, cib: Cib, now: int, path: Path | None = None) -> None:
+    """Verify explanations for a sample of resources; with a path, also with the real program."""
     policy = VersionPolicy(failures_name_operation=cib.feature_set >= NAMED_SINCE)
     names = list(dict.fromkeys(leaf.id for leaf in unpack_cluster(cib, now).leaves()))
-    for resource in random.Random(name).sample(names, min(MOST, len(names))):
-        answer = judge.ask(name, cib, now, resource, policy=policy)
+    for resource in random.Random(name).sample(names, min(MAX_RESOURCES, len(names))):
+        explanation = verifier.ask(name, cib, now, resource, policy=policy)
         if path is not None:
-            judge.confirm(answer, cib, path)
+            verifier.confirm(explanation, cib, path)
 
 
-def proven(judge: ExplanationVerifier) -> float:
-    """The share of the answers about something amiss that could be proven."""
-    amiss = {
-        how: sum(count for (_, other), count in judge.tally.items() if other == how) for how in ("true", "not proven")
+def compute_proven_share(verifier: ExplanationVerifier) -> float:
+    """Return the share of problems whose explanation was proven."""
+    counts = {
+        verdict: sum(count for (_, other), count in verifier.tally.items() if other == verdict)
+        for verdict in ("true", "not proven")
     }
-    return amiss["true"] / max(sum(amiss.values()), 1)
+    return counts["true"] / max(sum(counts.values()), 1)
 
 
 @pytest.mark.conformance
-def test_answers_about_recorded_clusters_are_true() -> None:
-    documents = list_recordings("pacemaker-cts", "xml/*.xml")[::SHARE]
-    judge = ExplanationVerifier()
+def test_recorded_clusters() -> None:
+    documents = list_recordings("pacemaker-cts", "xml/*.xml")[::STRIDE]
+    verifier = ExplanationVerifier()
     for path in documents:
         try:
             cib = Cib.parse(path.read_bytes())
-            ask_about(judge, path.stem, cib, read_timestamp(cib))
-        except CibError:  # refused by name
+            verify_sample(verifier, path.stem, cib, read_timestamp(cib))
+        except CibError:  # unsupported feature
             continue
-    assert judge.wrong == []
-    assert proven(judge) > LEAST
+    assert verifier.wrong == []
+    assert compute_proven_share(verifier) > MIN_PROVEN_SHARE
 
 
 @pytest.mark.conformance
-def test_whatever_is_amiss_has_a_cause() -> None:
-    """Of the recorded troubles, hasim has nothing to say about one in a hundred at most."""
-    documents = [path for path in list_recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < LARGE]
+def test_nearly_all_problems_have_a_cause() -> None:
+    """At most one percent of the recorded problems have no cause."""
+    documents = [path for path in list_recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < MAX_BYTES]
     asked, unknown = 0, []
     for path in documents:
         try:
             cib = Cib.parse(path.read_bytes())
             now = read_timestamp(cib)
-            for name in find_problem_resources(cib, now)[:MOST]:
+            for name in find_problem_resources(cib, now)[:MAX_RESOURCES]:
                 asked += 1
                 unknown += [(path.stem, name)] if not explain_resource(cib, now, name).causes else []
         except CibError:
@@ -81,28 +82,28 @@ def test_whatever_is_amiss_has_a_cause() -> None:
 
 
 @pytest.mark.slow
-def test_answers_about_drawn_clusters_are_true() -> None:
-    judge = ExplanationVerifier()
+def test_generated_clusters() -> None:
+    verifier = ExplanationVerifier()
 
     @make_settings(25)
     @given(clusters())
     def check(cib: Cib) -> None:
-        ask_about(judge, "drawn", cib, NOW)
+        verify_sample(verifier, "drawn", cib, NOW)
 
     check()
-    assert judge.wrong == []
-    assert proven(judge) > LEAST
+    assert verifier.wrong == []
+    assert compute_proven_share(verifier) > MIN_PROVEN_SHARE
 
 
 @pytest.mark.differential
-def test_the_real_program_agrees(tmp_path: Path) -> None:
+def test_real_crm_simulate_agrees(tmp_path: Path) -> None:
     require_program("crm_simulate")
-    documents = list_recordings("pacemaker-cts", "xml/*.xml")[:: SHARE * 3]
-    judge = ExplanationVerifier()
+    documents = list_recordings("pacemaker-cts", "xml/*.xml")[:: STRIDE * 3]
+    verifier = ExplanationVerifier()
     for path in islice(documents, 40):
         try:
             cib = Cib.parse(path.read_bytes())
-            ask_about(judge, path.stem, cib, read_timestamp(cib), tmp_path / "cib.xml")
+            verify_sample(verifier, path.stem, cib, read_timestamp(cib), tmp_path / "cib.xml")
         except CibError:
             continue
-    assert [each for each in judge.wrong if each[0] == "real"] == []
+    assert [error for error in verifier.wrong if error[0] == "real"] == []

@@ -1,4 +1,4 @@
-"""Which nodes were as good as the one that was chosen, by the scores of the decision."""
+"""Tests for finding the nodes that tied with the chosen one."""
 
 import pytest
 
@@ -22,7 +22,7 @@ WITH = "primitive ip ocf:pacemaker:Dummy\ncolocation both inf: ip db\n"
         (f"{OTHER}location there other inf: node2\n", "db", set()),  # node1 has less to do
     ],
 )
-def test_only_a_node_that_its_name_puts_behind_was_as_good(more: str, resource: str, equal: set[str]) -> None:
+def test_only_nodes_that_lose_by_name_are_tied(more: str, resource: str, equal: set[str]) -> None:
     configuration = f"property stonith-enabled=false\n{DB}{more}"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     session.settle()

@@ -1,4 +1,4 @@
-"""Whether an answer to "why?" is true: without its causes, what was missing is there."""
+"""Verification of explanations: removing their causes must solve the problem."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolic
 from tests.explain.remedies.oracle import simulate_placement
 
 FIRST_LINE = 420
-"""Characters that a first line may have at most, names of fifty letters included."""
+"""The maximum length of a first line, allowing for names of fifty characters."""
 
 
-def remove_causes(answer: Explanation, cib: Cib) -> Cib:
-    """The document with all that the answer names taken away."""
-    for cause in answer.causes:
+def remove_causes(explanation: Explanation, cib: Cib) -> Cib:
+    """Return the CIB without the causes of an explanation."""
+    for cause in explanation.causes:
         cib = cause.edit(cib)
     return cib
 
 
 def is_resolved(situation: str, before: PredictedState, after: PredictedState) -> bool:
-    """Whether what was missing is there: what that is follows from the question alone."""
+    """Return whether the problem is solved, independently of the implementation under test."""
     match situation:
         case "nowhere" | "stopping":
             return bool(after.planned)
@@ -48,7 +48,7 @@ def is_resolved(situation: str, before: PredictedState, after: PredictedState) -
 
 @dataclass(slots=True)
 class ExplanationVerifier:
-    """Asks and judges; `tally` counts answers by situation and by how they came out."""
+    """Verifies explanations and counts them by situation and verdict in `tally`."""
 
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
     wrong: list[tuple[str, str, str]] = field(default_factory=list)
@@ -56,39 +56,39 @@ class ExplanationVerifier:
     def ask(
         self, name: str, cib: Cib, now: int, resource: str, *, policy: VersionPolicy = PACEMAKER_3_0
     ) -> Explanation:
-        """Ask about one resource, and take what the answer names away."""
-        answer = explain_resource(cib, now, resource, policy=policy)
-        situation = answer.situation.partition(".")[0]
-        assert 0 < len(answer.cause) <= FIRST_LINE, answer.cause
-        if not answer.is_problem:
+        """Explain a resource and verify the explanation with hasim's scheduler."""
+        explanation = explain_resource(cib, now, resource, policy=policy)
+        situation = explanation.situation.partition(".")[0]
+        assert 0 < len(explanation.cause) <= FIRST_LINE, explanation.cause
+        if not explanation.is_problem:
             self.tally[situation, "well"] += 1
-        elif not answer.is_proven or not answer.causes:
+        elif not explanation.is_proven or not explanation.causes:
             self.tally[situation, "not proven"] += 1
         else:
-            leaf = answer.primitive
+            leaf = explanation.primitive
             before = TransitionPrediction(schedule(cib, now, policy=policy)).get_state(leaf)
-            after = TransitionPrediction(schedule(remove_causes(answer, cib), now, policy=policy)).get_state(leaf)
-            right = is_resolved(situation, before, after)
-            self.tally[situation, "true" if right else "wrong"] += 1
-            if not right:
-                self.wrong.append((name, resource, answer.cause))
-        return answer
+            after = TransitionPrediction(schedule(remove_causes(explanation, cib), now, policy=policy)).get_state(leaf)
+            is_correct = is_resolved(situation, before, after)
+            self.tally[situation, "true" if is_correct else "wrong"] += 1
+            if not is_correct:
+                self.wrong.append((name, resource, explanation.cause))
+        return explanation
 
-    def confirm(self, answer: Explanation, cib: Cib, path: Path) -> None:
-        """Ask the real program, where it agrees about what is, whether the resource runs without the causes."""
-        if answer.situation not in ("nowhere", "stopping") or not answer.is_proven:
+    def confirm(self, explanation: Explanation, cib: Cib, path: Path) -> None:
+        """Verify an explanation with the real program, if it agrees on the initial state."""
+        if explanation.situation not in ("nowhere", "stopping") or not explanation.is_proven:
             return
-        if simulate_placement(cib, path)[answer.primitive]:
+        if simulate_placement(cib, path)[explanation.primitive]:
             self.tally["real", "other version"] += 1
             return
-        right = bool(simulate_placement(remove_causes(answer, cib), path)[answer.primitive])
-        self.tally["real", "true" if right else "wrong"] += 1
-        if not right:
-            self.wrong.append(("real", answer.subject, answer.cause))
+        is_correct = bool(simulate_placement(remove_causes(explanation, cib), path)[explanation.primitive])
+        self.tally["real", "true" if is_correct else "wrong"] += 1
+        if not is_correct:
+            self.wrong.append(("real", explanation.subject, explanation.cause))
 
 
-def list_texts(answer: Explanation) -> list[str]:
-    """The whole answer in every language."""
+def list_texts(explanation: Explanation) -> list[str]:
+    """Return the full explanation in every language."""
     from dataclasses import replace
 
-    return [str(replace(answer, lang=lang)) for lang in LANGUAGES]
+    return [str(replace(explanation, lang=lang)) for lang in LANGUAGES]

@@ -1,4 +1,4 @@
-"""The journal: at every moment a session file from which all finished inputs come back."""
+"""The autosave file is always a valid session file with all completed inputs."""
 
 from __future__ import annotations
 
@@ -15,22 +15,22 @@ from hasim.session import Session, SessionError, autosave_journal, storage
 from hasim.session.autosave_journal import AutosaveJournal, BranchLog, JournalConflictError, SavedState
 
 
-def kept(session: Session) -> SavedState:
+def capture_state(session: Session) -> SavedState:
     done = tuple(step.input for step in session.history)
     return SavedState(session.header, BranchLog("", done, tuple(step.input for step in session.redo_stack)))
 
 
-def test_the_file_is_a_session_file_that_play_replays(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_file_can_be_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"))
     for name in ("node1", "node2"):
         session.run(name, "hostname")
-        file.save(kept(session))
+        file.save(capture_state(session))
     assert Path(file.path).read_text(encoding="utf-8") == session.dumps()
     assert main(["play", file.path]) == 0
     assert "node2" in capsys.readouterr().out
 
 
-def test_an_input_is_appended_and_going_back_rewrites(tmp_path: Path) -> None:
+def test_inputs_append_and_undo_rewrites(tmp_path: Path) -> None:
     session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"))
     seen: list[str] = []
 
@@ -45,7 +45,7 @@ def test_an_input_is_appended_and_going_back_rewrites(tmp_path: Path) -> None:
 
     storage.set_storage(Spy())
     try:
-        session.add_listener(lambda: file.save(kept(session)))
+        session.add_listener(lambda: file.save(capture_state(session)))
         session.wait(1)
         session.wait(2)
         session.undo()
@@ -59,7 +59,7 @@ def test_an_input_is_appended_and_going_back_rewrites(tmp_path: Path) -> None:
     assert seen == ["write", "append", "write", "write", "write", "write", "append", "write"]
 
 
-def test_what_was_taken_back_and_other_branches_come_back_too(tmp_path: Path) -> None:
+def test_undone_inputs_and_branches_are_restored(tmp_path: Path) -> None:
     session = Session("bare")
     for seconds in (1, 2, 3):
         session.wait(seconds)
@@ -70,14 +70,14 @@ def test_what_was_taken_back_and_other_branches_come_back_too(tmp_path: Path) ->
     others = (BranchLog("other", tuple(step.input for step in other.history)),)
     done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
     file.save(SavedState(session.header, BranchLog("main", done, undone), others))
-    found = file.read()
-    assert found is not None
-    assert found.branches == {
+    contents = file.read()
+    assert contents is not None
+    assert contents.branches == {
         "main": (({"wait": 1},), ({"wait": 2}, {"wait": 3})),
         "other": (({"wait": 1}, {"wait": 2}, {"wait": 3}, {"wait": 9}), ()),
     }
-    assert found.header == session.header
-    assert found.input_count == 7
+    assert contents.header == session.header
+    assert contents.input_count == 7
     assert [step.input for step in Session.load(file.path).history] == list(done)
 
 
@@ -85,54 +85,54 @@ LINES = ['{"hasim": 1, "scenario": "bare"}', '{"wait": 1}', '{"at": "node1", "ru
 
 
 @pytest.mark.parametrize("cut", range(len("\n".join(LINES).encode()) + 2))
-def test_a_file_cut_anywhere_gives_all_lines_that_are_whole(tmp_path: Path, cut: int) -> None:
-    """Also in the middle of a character."""
+def test_truncated_file_keeps_complete_lines(tmp_path: Path, cut: int) -> None:
+    """The cut may fall inside a multi-byte character."""
     data = ("\n".join(LINES) + "\n").encode()[:cut]
     (tmp_path / "x").write_bytes(data)
-    found = AutosaveJournal(str(tmp_path / "x")).read()
+    contents = AutosaveJournal(str(tmp_path / "x")).read()
     lines = [line for line in LINES if f"{line}".encode() in data]
     if not lines:
-        assert found is None
+        assert contents is None
         return
-    assert found is not None
-    assert list(found.done) == [json.loads(line) for line in lines[1:]]
+    assert contents is not None
+    assert list(contents.done) == [json.loads(line) for line in lines[1:]]
 
 
-def test_play_says_that_it_left_a_piece_out(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_play_warns_about_truncated_line(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "x.jsonl"
     text = '{"hasim": 1, "scenario": "bare"}\n{"at": "node1", "run": "hostname"}\n{"at": "node1", "run": "echo 日'
     path.write_bytes(text.encode()[:-1])
     assert main(["play", str(path)]) == 0
-    said = capsys.readouterr()
-    assert "node1" in said.out
-    assert "its last line is cut off" in said.err
+    output = capsys.readouterr()
+    assert "node1" in output.out
+    assert "its last line is cut off" in output.err
 
 
-def test_damage_elsewhere_is_an_error() -> None:
+def test_other_corruption_raises() -> None:
     with pytest.raises(SessionError, match="line 2"):
         autosave_journal.parse_journal('{"hasim": 1}\n{"wait": \n{"wait": 1}\n')
 
 
 @pytest.mark.parametrize("extra", [7, [], {"undone": 3}, {"others": [1, {"done": 2}]}])
-def test_nonsense_under_kept_is_ignored(extra: object) -> None:
-    found = autosave_journal.parse_journal(json.dumps({"hasim": 1, "kept": extra}) + '\n{"wait": 1}\n')
-    assert found is not None
-    assert found.done == ({"wait": 1},)
+def test_invalid_autosave_data_is_ignored(extra: object) -> None:
+    contents = autosave_journal.parse_journal(json.dumps({"hasim": 1, "kept": extra}) + '\n{"wait": 1}\n')
+    assert contents is not None
+    assert contents.done == ({"wait": 1},)
 
 
-def test_after_an_error_the_whole_file_is_written(tmp_path: Path) -> None:
+def test_file_is_rewritten_after_error(tmp_path: Path) -> None:
     folder = tmp_path / "gone"
     session, file = Session("bare"), AutosaveJournal(str(folder / "x"))
     session.wait(1)
     with pytest.raises(OSError, match="gone"):
-        file.save(kept(session))
+        file.save(capture_state(session))
     folder.mkdir()
     session.wait(2)
-    file.save(kept(session))
+    file.save(capture_state(session))
     assert Session.load(file.path).dumps() == session.dumps()
 
 
-def test_an_earlier_session_is_set_aside_once(tmp_path: Path) -> None:
+def test_identical_backup_is_reused(tmp_path: Path) -> None:
     file = AutosaveJournal(str(tmp_path / "n.c.hasim.jsonl"))
     Path(file.path).write_text("one\n")
     assert [file.back_up(), file.back_up()] == [str(tmp_path / "n.c.earlier-1.hasim.jsonl")] * 2
@@ -141,43 +141,43 @@ def test_an_earlier_session_is_set_aside_once(tmp_path: Path) -> None:
     assert (tmp_path / "n.c.earlier-1.hasim.jsonl").read_text(encoding="utf-8") == "one\n"
 
 
-def test_who_finds_the_file_changed_writes_nothing_there(tmp_path: Path) -> None:
+def test_conflict_prevents_writing(tmp_path: Path) -> None:
     one, other = Session("bare"), Session("bare")
     mine, yours = AutosaveJournal(str(tmp_path / "x.hasim.jsonl")), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"))
     one.run("node1", "true")
-    mine.save(kept(one))
+    mine.save(capture_state(one))
     other.run("node2", "true")  # as long as the line of the first
     with pytest.raises(JournalConflictError):
-        yours.save(kept(other))
+        yours.save(capture_state(other))
     assert Session.load(mine.path).dumps() == one.dumps()
     assert yours.back_up() == str(tmp_path / "x.earlier-1.hasim.jsonl")
-    yours.save(kept(other))  # what was there is safe
+    yours.save(capture_state(other))  # what was there is safe
     one.wait(1)
     with pytest.raises(JournalConflictError):
-        mine.save(kept(one))
+        mine.save(capture_state(one))
     assert Session.load(yours.path).dumps() == other.dumps()
-    assert Session.load(mine.save_to_sibling(kept(one)).path).dumps() == one.dumps()
+    assert Session.load(mine.save_to_sibling(capture_state(one)).path).dumps() == one.dumps()
 
 
-def test_a_file_that_is_gone_is_written_whole_again(tmp_path: Path) -> None:
+def test_deleted_file_is_rewritten(tmp_path: Path) -> None:
     session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"))
     session.wait(1)
-    file.save(kept(session))
+    file.save(capture_state(session))
     Path(file.path).unlink()
     session.wait(2)
-    file.save(kept(session))
+    file.save(capture_state(session))
     assert Session.load(file.path).dumps() == session.dumps()
 
 
-def test_the_language_is_no_part_of_the_start() -> None:
-    head = {"hasim": 1, "scenario": "bare", "lang": "en"}
-    assert autosave_journal.has_same_start(head, {**head, "lang": "ja", "kept": {}})
-    assert not autosave_journal.has_same_start(head, {**head, "scenario": "tutorial"})
+def test_language_does_not_affect_start() -> None:
+    header = {"hasim": 1, "scenario": "bare", "lang": "en"}
+    assert autosave_journal.has_same_start(header, {**header, "lang": "ja", "kept": {}})
+    assert not autosave_journal.has_same_start(header, {**header, "scenario": "tutorial"})
 
 
 @settings(max_examples=40, deadline=None)
-@given(st.lists(st.sampled_from(["wait", "wait", "undo", "redo", "reset", "travel"]), max_size=12), st.integers(0, 9))
-def test_after_any_walk_the_file_says_what_the_session_says(walk: list[str], moment: int) -> None:
+@given(st.lists(st.sampled_from(["wait", "wait", "undo", "redo", "reset", "seek"]), max_size=12), st.integers(0, 9))
+def test_file_matches_session_after_any_navigation(walk: list[str], moment: int) -> None:
     memory: dict[str, str] = {}
 
     class Memory:
@@ -195,18 +195,18 @@ def test_after_any_walk_the_file_says_what_the_session_says(walk: list[str], mom
     session, file = Session("bare"), AutosaveJournal("x")
     storage.set_storage(Memory())
     try:
-        session.add_listener(lambda: file.save(kept(session)))
-        for number, deed in enumerate(walk):
-            if deed == "wait":
+        session.add_listener(lambda: file.save(capture_state(session)))
+        for number, action in enumerate(walk):
+            if action == "wait":
                 session.wait(number)
-            elif deed == "travel":
+            elif action == "seek":
                 session.seek(moment)
             else:
-                getattr(session, deed)()
+                getattr(session, action)()
         if memory:
-            found = file.read()
-            assert found is not None
-            assert found.branches[""] == (
+            contents = file.read()
+            assert contents is not None
+            assert contents.branches[""] == (
                 tuple(step.input.to_json() for step in session.history),
                 tuple(step.input.to_json() for step in session.redo_stack),
             )

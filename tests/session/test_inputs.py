@@ -1,4 +1,4 @@
-"""Session files: what they say, what is carried along, and what is refused."""
+"""Tests for parsing and writing session files."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ NODES = ("node1", "node2")
         ({"fault": "host-down", "host": "192.168.0.1"}, FaultAction("host-down", {"host": "192.168.0.1"})),
     ],
 )
-def test_every_kind_is_read_and_written_back(data: dict[str, Any], action: object) -> None:
+def test_input_round_trip(data: dict[str, Any], action: object) -> None:
     remarked = {**data, "note": "why"}
     given_input = parse_input(remarked, NODES)
     assert action == given_input.action
@@ -64,7 +64,7 @@ def test_every_kind_is_read_and_written_back(data: dict[str, Any], action: objec
         ({"fault": ["cut"]}, "unknown fault"),
     ],
 )
-def test_nonsense_is_named(data: Any, reason: str) -> None:
+def test_invalid_input_raises(data: Any, reason: str) -> None:
     with pytest.raises(SessionError, match=reason):
         parse_input(data, NODES)
 
@@ -80,13 +80,13 @@ def test_nonsense_is_named(data: Any, reason: str) -> None:
         ('{"hasim": 1}\n' + "[" * 100_000, "line 2"),
     ],
 )
-def test_a_broken_file_is_named(text: str, reason: str) -> None:
+def test_invalid_file_raises(text: str, reason: str) -> None:
     with pytest.raises(SessionError, match=reason):
         parse_session_file(text)
 
 
 @given(st.lists(st.builds(lambda node, line: {"at": node, "run": line}, st.sampled_from(NODES), st.text())))
-def test_a_file_gives_back_its_inputs(rows: list[dict[str, str]]) -> None:
+def test_file_round_trip(rows: list[dict[str, str]]) -> None:
     head = {"hasim": 1, "scenario": "bare", "lang": "ja"}
     read_head, read_rows = parse_session_file(format_session_file(head, (parse_input(row, NODES) for row in rows)))
     assert head == read_head

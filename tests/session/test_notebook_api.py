@@ -42,13 +42,13 @@ def test_from_config_reports_bad_input() -> None:
 def test_reprs_are_one_line_and_cells_show_text() -> None:
     session = Session("tutorial", lang="ja")
     result = session.run("node1", "cibadmin -Q")
-    answer, receipt = session.why("httpd"), session.why("httpd", "node1")
+    explanation, breakdown = session.why("httpd"), session.why("httpd", "node1")
     remedy = session.remedies("httpd", "node2")[0]
     for value in (
         session,
         result,
-        answer,
-        receipt,
+        explanation,
+        breakdown,
         remedy,
         session.wait(1),
         session.view(),
@@ -58,8 +58,8 @@ def test_reprs_are_one_line_and_cells_show_text() -> None:
         assert len(repr(value)) < 300
         assert "\n" not in repr(value)
         assert display([value]) == repr([value])
-    assert display(answer).splitlines() == answer.format_lines()
-    assert display(receipt).splitlines() == receipt.format_lines("ja")
+    assert display(explanation).splitlines() == explanation.format_lines()
+    assert display(breakdown).splitlines() == breakdown.format_lines("ja")
     assert display(result) == result.stdout.rstrip()
     assert "httpd: node1" in display(session)
 
@@ -76,7 +76,7 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
     session.kill("httpd")
     session.standby("node1")
     session.undo()
-    session.add_listener(lambda: pytest.fail("watchers must not be copied"))
+    session.add_listener(lambda: pytest.fail("listeners must not be copied"))
     twin = clone(session)
     assert (twin.name, twin.dumps(), twin.time) == ("trial", session.dumps(), session.time)
     twin.redo()

@@ -1,4 +1,4 @@
-"""A session that begins from a recorded status shows what the cluster showed from which it was recorded."""
+"""A session restored from a status section matches the cluster that it was recorded on."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ property stonith-enabled=true no-quorum-policy=ignore
 """
 
 
-def screen(session: Session) -> str:
-    """What crm_mon shows on the first node that answers, from the list of nodes on."""
+def run_crm_mon(session: Session) -> str:
+    """Return crm_mon's output from the node list on."""
     node = next(name for name in session.nodes if session.view(name))
     return session.run(node, "crm_mon -1rfA").stdout.partition("Node List:")[2]
 
 
-def again(session: Session) -> Session:
-    """A session from what an administrator would have saved of this one."""
+def reimport(session: Session) -> Session:
+    """Import the session's current CIB into a new session."""
     return parse_config(
-        session.run(next(n for n in session.nodes if session.view(n)), "cibadmin -Q").stdout
+        session.run(next(node for node in session.nodes if session.view(node)), "cibadmin -Q").stdout
     ).create_session()
 
 
@@ -61,35 +61,35 @@ BREAKS = {
 
 
 @pytest.mark.parametrize("name", BREAKS)
-def test_it_shows_what_was_shown_and_stays_so(healthy: Session, name: str) -> None:
+def test_restored_status_matches_and_is_stable(healthy: Session, name: str) -> None:
     session = healthy.fork(name)
     for node, line in BREAKS[name]:
         session.run(node, line)
     session.settle()
-    resumed = again(session)
-    assert screen(resumed) == screen(session)
+    resumed = reimport(session)
+    assert run_crm_mon(resumed) == run_crm_mon(session)
     assert resumed.running() == session.running()
     resumed.settle()
     assert resumed.running() == session.running()
 
 
-def test_a_lost_node_is_unclean_at_first(healthy: Session) -> None:
+def test_lost_node_is_initially_unclean(healthy: Session) -> None:
     session = healthy.fork("lost")
     session.fault("host-down", host="10.1.0.9")
     session.fault("power-off", node="gamma")
     session.settle()
-    resumed = again(session)
+    resumed = reimport(session)
     view = resumed.view()
     assert view is not None
     assert view.nodes == {"alpha": "online", "beta": "online", "gamma": "unclean"}
 
 
-def test_what_failed_to_start_fails_again_until_it_is_cleaned_up(healthy: Session) -> None:
+def test_failed_start_persists_until_cleanup(healthy: Session) -> None:
     session = healthy.fork("failed")
     for line in ("echo Nonsense > /etc/httpd/conf/httpd.conf", "kill -9 $(pidof httpd)"):
         session.run("alpha", line)
     session.settle()
-    resumed = again(session)
+    resumed = reimport(session)
     assert "alpha" in str(resumed.why("web"))
     resumed.run("alpha", "crm_attribute -t status -N alpha -n 'fail-count-web#start_0' -D")
     resumed.run("alpha", "crm configure delete shop-home")
@@ -101,11 +101,11 @@ def test_what_failed_to_start_fails_again_until_it_is_cleaned_up(healthy: Sessio
     assert resumed.running()["web"] == ["alpha"]
 
 
-def test_pinged_hosts_answer_as_recorded(healthy: Session) -> None:
+def test_ping_attributes_are_reproduced(healthy: Session) -> None:
     session = healthy.fork("ping")
     session.fault("unreachable", node="beta", host="10.9.9.2")
     session.settle()
-    resumed = again(session)
+    resumed = reimport(session)
     resumed.settle()
     view = resumed.view()
     assert view is not None
@@ -116,7 +116,7 @@ def test_pinged_hosts_answer_as_recorded(healthy: Session) -> None:
     }
 
 
-def test_a_copy_that_was_unfit_is_not_promoted(healthy: Session) -> None:
+def test_promotion_scores_are_restored(healthy: Session) -> None:
     session = healthy.fork("unfit")
     view = session.view()
     assert view is not None

@@ -1,4 +1,4 @@
-"""Where sessions begin: what a head may ask for, and what it gets."""
+"""Tests for session headers and the initial worlds of scenarios."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ OWN = """<cib validate-with="pacemaker-3.9" epoch="7" num_updates="0" admin_epoc
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_the_tutorial_begins_settled_at_the_given_time(dialect: Dialect) -> None:
+def test_tutorial_starts_settled_at_given_time(dialect: Dialect) -> None:
     world = tutorial(dialect, start="2020-05-03T09:00:00+09:00", timezone="Asia/Tokyo")
     assert (world.time, world.now) == (0, 1588464000)
     assert find_running(world) == {"vip": ["node1"], "httpd": ["node1"], "ping": ["node1", "node2"]}
@@ -26,7 +26,7 @@ def test_the_tutorial_begins_settled_at_the_given_time(dialect: Dialect) -> None
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_two_servers_are_up_with_the_first_as_dc_and_nothing_configured(dialect: Dialect) -> None:
+def test_two_servers_is_empty_with_first_node_as_dc(dialect: Dialect) -> None:
     world = servers(dialect)
     assert {name: (view.dc, view.quorate, view.resources) for name, view in read_statuses(world).items()} == {
         "node1": ("node1", True, {}),
@@ -35,13 +35,13 @@ def test_two_servers_are_up_with_the_first_as_dc_and_nothing_configured(dialect:
     assert all(not machine.processes.find_by_name("httpd") for machine in world.machines.values())
 
 
-def test_bare_servers_have_no_cluster_at_all() -> None:
+def test_bare_has_no_cluster() -> None:
     world = build_initial_world({"scenario": "bare", "dialect": "1.1"})
     assert (read_statuses(world), find_running(world)) == ({}, {})
 
 
 @pytest.mark.parametrize("count", [1, 3, 16])
-def test_any_number_of_nodes_up_to_sixteen(count: int) -> None:
+def test_up_to_sixteen_nodes(count: int) -> None:
     names = [f"n{number}" for number in range(1, count + 1)]
     world = tutorial(nodes=names)
     assert list(read_statuses(world)["n1"].nodes) == sorted(names, key=lambda name: int(name[1:]))
@@ -49,20 +49,20 @@ def test_any_number_of_nodes_up_to_sixteen(count: int) -> None:
     assert find_running(world)["vip"] == ["n1"]
 
 
-def test_a_cib_brings_its_nodes_and_its_configuration() -> None:
+def test_cib_provides_nodes_and_configuration() -> None:
     world = servers(cib=OWN)
     assert world.nodes == ("anna", "bert")
     assert read_statuses(world)["anna"].nodes == {"anna": "online", "bert": "online"}
     assert find_running(world) == {"d": ["bert"]}
 
 
-def test_a_configuration_in_words() -> None:
+def test_configure_accepts_crm_text() -> None:
     world = servers(configure="property stonith-enabled=false\nprimitive d ocf:pacemaker:Dummy\n")
     assert find_running(world) == {"d": ["node1"]}
 
 
 @pytest.mark.parametrize(
-    "head",
+    "header",
     [
         {"scenario": "nowhere"},
         {"scenario": "two-servers", "dialect": "9.9"},
@@ -78,13 +78,13 @@ def test_a_configuration_in_words() -> None:
         {"scenario": "two-servers", "configure": 5},
     ],
 )
-def test_a_senseless_head_is_refused_in_one_line(head: dict[str, object]) -> None:
+def test_invalid_header_raises_one_line_error(header: dict[str, object]) -> None:
     with pytest.raises((ValueError, CibError)) as caught:
-        build_initial_world(head)
+        build_initial_world(header)
     assert "\n" not in str(caught.value)
 
 
-def test_what_is_not_modelled_is_refused_by_name() -> None:
+def test_unsupported_feature_is_named() -> None:
     many = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
     each = '<primitive id="e" class="ocf" provider="pacemaker" type="Dummy"/>'
     with pytest.raises(Unsupported, match="instances of a clone"):

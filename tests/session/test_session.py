@@ -1,4 +1,4 @@
-"""A session is its list of inputs: undo, redo, fork, save and load are replay."""
+"""Tests for undo, redo, forking, saving and loading."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
 
 def state(session: Session) -> str:
-    """All that can be seen of a world, as text."""
+    """Serialize the observable state of a session."""
     steps = [step.to_json() for step in session.history]
-    cibs = [found.text() for node in session.nodes if (found := session.cib(node)) is not None]
+    cibs = [cib.text() for node in session.nodes if (cib := session.cib(node)) is not None]
     return json.dumps([steps, cibs, session.time, session.running()])
 
 
@@ -28,7 +28,7 @@ def killed() -> Session:
     return session
 
 
-def test_a_kill_is_counted_and_recovered(killed: Session) -> None:
+def test_kill_is_counted_and_recovered(killed: Session) -> None:
     view = killed.view()
     assert view is not None
     assert {"httpd": {"node1": 1}} == view.failcounts
@@ -36,13 +36,13 @@ def test_a_kill_is_counted_and_recovered(killed: Session) -> None:
     assert [("node1", "httpd", 1, "failure")] == [row[1:] for row in killed.timeline().fail_counts]
 
 
-def test_the_same_inputs_give_the_same_world(killed: Session) -> None:
+def test_replay_is_deterministic(killed: Session) -> None:
     again = Session.loads(killed.dumps())
     assert state(killed) == state(again)
     assert killed.dumps() == again.dumps()
 
 
-def test_undo_takes_back_and_redo_brings_again(killed: Session) -> None:
+def test_undo_and_redo(killed: Session) -> None:
     session = killed.fork("undo")
     before = state(session)
     assert session.undo()
@@ -55,7 +55,7 @@ def test_undo_takes_back_and_redo_brings_again(killed: Session) -> None:
     assert before == state(session)
 
 
-def test_a_new_input_ends_what_could_be_redone(killed: Session) -> None:
+def test_new_input_clears_redo_stack(killed: Session) -> None:
     session = killed.fork("other")
     session.undo()
     assert session.can_redo
@@ -63,7 +63,7 @@ def test_a_new_input_ends_what_could_be_redone(killed: Session) -> None:
     assert not session.can_redo
 
 
-def test_forks_do_not_touch_each_other(killed: Session) -> None:
+def test_forks_are_independent(killed: Session) -> None:
     before = state(killed)
     fork = killed.fork("fork")
     fork.run("node1", KILL)
@@ -88,7 +88,7 @@ def test_saving_and_loading(killed: Session, tmp_path: Path) -> None:
     assert state(killed) == state(Session.load(file))
 
 
-def test_an_unknown_node_changes_nothing(killed: Session) -> None:
+def test_unknown_node_changes_nothing(killed: Session) -> None:
     before = killed.dumps()
     with pytest.raises(SessionError, match="node9"):
         killed.run("node9", "ls")
@@ -103,15 +103,15 @@ def test_tables(killed: Session) -> None:
     assert 1_000_000 == row["score"]
 
 
-def test_a_receipt_adds_up(killed: Session) -> None:
-    receipt = killed.why("vip", "node1")
-    assert receipt.score == 1_000_000
-    assert "stickiness" in {cause.kind for cause in receipt.causes}
+def test_score_breakdown(killed: Session) -> None:
+    breakdown = killed.why("vip", "node1")
+    assert breakdown.score == 1_000_000
+    assert "stickiness" in {cause.kind for cause in breakdown.causes}
     with pytest.raises(KeyError):
         killed.why("nothing", "node1")
 
 
-def test_travelling_keeps_the_future(killed: Session) -> None:
+def test_seek_preserves_redo_stack(killed: Session) -> None:
     session = killed.fork("travel")
     before = state(session)
     session.seek(0)
@@ -125,22 +125,22 @@ def test_travelling_keeps_the_future(killed: Session) -> None:
     assert killed.history == session.redo_stack
 
 
-def test_a_session_says_when_it_ends_elsewhere_than_it_did(killed: Session) -> None:
-    """As after an upgrade: the file knows which machines were on and what ran where, and which hasim saved it."""
+def test_replay_mismatch_is_reported(killed: Session) -> None:
+    """An upgrade can change the outcome of a saved session."""
     assert Session.loads(killed.dumps()).replay_mismatch is None
     text = killed.dumps()
     other = text.replace('"run": "kill', '"run": "systemctl stop corosync; kill').replace(__version__, "0.0.1")
     assert Session.loads(other).replay_mismatch == ReplayMismatch(1, "0.0.1")
 
 
-def test_what_comes_before_an_unplayable_line_can_be_had(killed: Session) -> None:
+def test_replay_error_has_partial_session(killed: Session) -> None:
     with pytest.raises(ReplayError, match="line 4: ") as refusal:
         Session.loads(killed.dumps() + '{"fault": "earthquake"}\n')
     assert refusal.value.partial_session.dumps() == killed.dumps()
 
 
-def test_half_a_character_can_be_saved(tmp_path: Path) -> None:
-    """A browser hands one over where an emoji was cut in two."""
+def test_lone_surrogate_can_be_saved(tmp_path: Path) -> None:
+    """Browsers send a lone surrogate for a truncated emoji."""
     session = Session("bare")
     assert session.run("node1", "echo \ud83d\ude00 \ud83d").stdout == "\U0001f600 \ufffd\n"
     session.apply({"wait": 1, "remark": "\ud83d"})
@@ -149,7 +149,7 @@ def test_half_a_character_can_be_saved(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "head",
+    "header",
     [
         {"lang": "de"},
         {"lang": ["en"]},
@@ -159,6 +159,6 @@ def test_half_a_character_can_be_saved(tmp_path: Path) -> None:
         {"configure": "\ud83d"},
     ],
 )
-def test_what_a_session_cannot_begin_with_is_named(head: dict[str, object]) -> None:
-    with pytest.raises(ValueError, match=next(iter(head)) if "lang" not in head else "lang"):
-        Session.loads(json.dumps({"hasim": 1, "scenario": "bare", **head}))
+def test_invalid_header_key_is_named(header: dict[str, object]) -> None:
+    with pytest.raises(ValueError, match=next(iter(header)) if "lang" not in header else "lang"):
+        Session.loads(json.dumps({"hasim": 1, "scenario": "bare", **header}))

@@ -1,4 +1,4 @@
-"""What was done before a session begins is part of its starting point, not of its history."""
+"""Setup inputs belong to a session's initial state, not to its history."""
 
 from typing import Any
 
@@ -13,14 +13,14 @@ BROKEN: dict[str, Any] = {
 }
 
 
-def again(session: Session) -> Session:
+def reload(session: Session) -> Session:
     return Session.loads(session.dumps())
 
 
-def test_nothing_goes_back_behind_the_start() -> None:
+def test_setup_cannot_be_undone() -> None:
     for session in (
         Session.from_header(BROKEN),
-        again(Session.from_header(BROKEN)),
+        reload(Session.from_header(BROKEN)),
         Session.from_header(BROKEN).fork("other"),
     ):
         assert not session.can_undo
@@ -31,19 +31,19 @@ def test_nothing_goes_back_behind_the_start() -> None:
         assert (session.history, session.running()["httpd"]) == ((), ["node2"])
 
 
-def test_the_shells_do_not_tell_what_was_typed_before() -> None:
-    session = again(Session.from_header(BROKEN))
+def test_shell_history_is_cleared() -> None:
+    session = reload(Session.from_header(BROKEN))
     assert session.run("node1", "history").stdout.split() == ["1", "history"]
 
 
-def test_what_happened_before_still_explains_the_state() -> None:
-    head = BROKEN | {"prepared": [{"at": "node1", "run": "pkill -9 httpd"}, {"wait": 30}]}
-    session = Session.from_header(head)
+def test_setup_appears_in_timeline_but_not_events() -> None:
+    header = BROKEN | {"prepared": [{"at": "node1", "run": "pkill -9 httpd"}, {"wait": 30}]}
+    session = Session.from_header(header)
     assert [count for _, _, _, count, _ in session.timeline().fail_counts] == [1]
     assert len(session.events()) == 0
 
 
 @pytest.mark.parametrize("given", ["crm node standby node1", [{"at": "node9", "run": "true"}], [1]])
-def test_what_cannot_be_played_is_refused(given: Any) -> None:
+def test_invalid_setup_raises(given: Any) -> None:
     with pytest.raises(SessionError):
         Session.from_header(BROKEN | {"prepared": given})

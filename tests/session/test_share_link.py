@@ -1,4 +1,4 @@
-"""A short text that carries a session: whole or with a clear error, never something else."""
+"""Tests for encoding sessions as links."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from hasim.session import Session
 from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, encode_link, is_link
 
 
-def small() -> Session:
+def build_session() -> Session:
     session = Session("tutorial", lang="ja")
     session.run("node1", "kill -9 $(cat /var/run/httpd/httpd.pid)")
     session.settle()
@@ -24,19 +24,19 @@ def small() -> Session:
     return session
 
 
-def test_a_session_comes_back_the_same() -> None:
-    session = small()
+def test_session_round_trip() -> None:
+    session = build_session()
     assert Session.from_link(session.to_link()).world == session.world
     assert Session.from_link(session.to_link()).dumps() == session.dumps()
 
 
-def test_it_needs_no_escaping_in_a_link_and_is_short() -> None:
-    assert re.fullmatch(r"hasim1\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]{6}", small().to_link())
-    assert len(small().to_link()) < 160
+def test_link_is_short_and_url_safe() -> None:
+    assert re.fullmatch(r"hasim1\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]{6}", build_session().to_link())
+    assert len(build_session().to_link()) < 160
 
 
-def test_the_format_of_version_1_is_fixed() -> None:
-    """Links that were sent years ago must still open: what this text carries must never change."""
+def test_version_1_format_is_stable() -> None:
+    """Existing links must keep working."""
     assert decode_link(KNOWN) == KNOWN_FILE
 
 
@@ -47,14 +47,14 @@ KNOWN = "hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A"
 
 
 @given(st.text(max_size=60), st.integers(min_value=0, max_value=10_000))
-def test_any_text_survives(text: str, seconds: int) -> None:
+def test_arbitrary_text_round_trip(text: str, seconds: int) -> None:
     session = '{"hasim":1,"scenario":"bare","remark":' + f'"{text.encode("unicode_escape").hex()}"' + "}\n"
     session += f'{{"wait":{seconds}}}\n'
     assert decode_link(encode_link(session)) == session
 
 
 @given(st.data())
-def test_a_text_that_was_changed_or_cut_off_is_refused(data: st.DataObject) -> None:
+def test_modified_or_truncated_link_raises(data: st.DataObject) -> None:
     link = KNOWN
     place = data.draw(st.integers(min_value=8, max_value=len(link) - 1))
     changed = link[:place] + data.draw(st.sampled_from("AbZ09-_")) + link[place + 1 :]
@@ -66,12 +66,12 @@ def test_a_text_that_was_changed_or_cut_off_is_refused(data: st.DataObject) -> N
 
 
 @pytest.mark.parametrize("around", ["{}", "https://example.org/lab?x=1#{}", "See <{}>.\n", "look: {} (mine)"])
-def test_it_is_found_in_a_link_or_a_mail(around: str) -> None:
+def test_link_is_found_in_surrounding_text(around: str) -> None:
     assert decode_link(around.format(KNOWN)) == KNOWN_FILE
 
 
-def test_a_mail_program_may_break_it_into_lines() -> None:
-    link = small().to_link()
+def test_line_wrapping_is_tolerated() -> None:
+    link = build_session().to_link()
     broken = "\n".join(link[at : at + 20] for at in range(0, len(link), 20))
     assert decode_link(broken) == decode_link(link)
 
@@ -88,33 +88,33 @@ def test_a_mail_program_may_break_it_into_lines() -> None:
         ("hasim1.abcdef.abcdef", "check sum"),
     ],
 )
-def test_what_is_wrong_is_said(text: str, said: str) -> None:
+def test_error_messages(text: str, said: str) -> None:
     with pytest.raises(LinkError, match=said):
         decode_link(text)
 
 
-def forged(data: bytes) -> str:
+def forge_link(data: bytes) -> str:
     def encode(raw: bytes) -> str:
         return urlsafe_b64encode(raw).decode().rstrip("=")
 
     return f"hasim1.{encode(data)}.{encode(zlib.crc32(data).to_bytes(4, 'big'))}"
 
 
-def test_a_bomb_is_refused_without_unpacking_it() -> None:
+def test_decompression_bomb_raises() -> None:
     packer = zlib.compressobj(9, zlib.DEFLATED, -15)
     bomb = packer.compress(b" " * 5_000_000) + packer.flush()
-    assert len(forged(bomb)) < MAX_CHARACTERS
+    assert len(forge_link(bomb)) < MAX_CHARACTERS
     with pytest.raises(LinkError, match="more than 512 KiB"):
-        decode_link(forged(bomb))
+        decode_link(forge_link(bomb))
 
 
 @pytest.mark.parametrize("data", [b"", b"\xff\xff\xff", b"\x03", b"\x4b\x4c"])
-def test_damaged_content_with_a_right_check_sum_is_refused(data: bytes) -> None:
+def test_corrupt_payload_with_valid_checksum_raises(data: bytes) -> None:
     with pytest.raises(LinkError):
-        decode_link(forged(data) if data else "hasim1..AAAAAA")
+        decode_link(forge_link(data) if data else "hasim1..AAAAAA")
 
 
-def test_a_session_that_is_too_large_is_told_how_large() -> None:
+def test_oversized_session_reports_length() -> None:
     session = Session("bare")
     for number in range(200):
         session.write("node1", "/root/x", sha512(str(number).encode()).hexdigest() * 3)
@@ -122,14 +122,14 @@ def test_a_session_that_is_too_large_is_told_how_large() -> None:
         session.to_link()
 
 
-def test_play_takes_a_link(capsys: pytest.CaptureFixture[str]) -> None:
+def test_play_accepts_link(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["play", KNOWN]) == 0
     assert "crm node standby node1" in capsys.readouterr().out
     assert main(["play", KNOWN[:-3]]) == 65
     assert "cut off" in capsys.readouterr().err
 
 
-def test_is_link_tells_links_from_files() -> None:
+def test_is_link() -> None:
     assert is_link(KNOWN)
     assert is_link(f"https://example.org/#{KNOWN}")
     assert not is_link("hasim1/session.jsonl")

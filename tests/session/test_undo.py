@@ -1,4 +1,4 @@
-"""One Undo takes back one click, however many inputs it was; also after the session was kept and taken up again."""
+"""Undo and redo operate on groups of inputs, also after saving and loading."""
 
 from typing import Any
 
@@ -10,7 +10,7 @@ from hasim.session import Session
 
 @settings(deadline=None)
 @given(st.lists(st.one_of(st.integers(1, 3), st.sampled_from(["undo", "redo", "kept"])), max_size=30))
-def test_undo_and_redo_go_from_click_to_click(script: list[Any]) -> None:
+def test_undo_and_redo_move_by_groups(script: list[Any]) -> None:
     session = Session("bare")
     done, undone = [0], []
     for word in script:
@@ -34,7 +34,7 @@ def test_undo_and_redo_go_from_click_to_click(script: list[Any]) -> None:
         assert len(session.history) == done[-1]
 
 
-def test_a_click_of_several_inputs_is_taken_back_at_once() -> None:
+def test_nested_groups_undo_at_once() -> None:
     session = Session("bare")
     with session.undo_group():
         session.wait(1)
@@ -48,7 +48,7 @@ def test_a_click_of_several_inputs_is_taken_back_at_once() -> None:
     assert changes == [0, 3]
 
 
-def test_from_the_middle_of_a_click_undo_and_redo_lead_to_its_ends() -> None:
+def test_undo_and_redo_from_inside_group() -> None:
     session = Session("bare")
     session.wait(1)
     with session.undo_group():
@@ -62,7 +62,7 @@ def test_from_the_middle_of_a_click_undo_and_redo_lead_to_its_ends() -> None:
     assert len(session.history) == 1
 
 
-def test_what_is_done_from_the_middle_of_a_click_is_a_click_of_its_own() -> None:
+def test_input_inside_undone_group_starts_new_group() -> None:
     session = Session("bare")
     with session.undo_group():
         session.wait(1)
@@ -73,7 +73,7 @@ def test_what_is_done_from_the_middle_of_a_click_is_a_click_of_its_own() -> None
     assert [step.input.to_json() for step in session.history] == [{"wait": 1}]
 
 
-def test_an_input_that_was_joined_elsewhere_stands_for_itself_at_the_beginning_of_a_click() -> None:
+def test_first_input_of_group_is_not_joined() -> None:
     session = Session("bare")
     session.wait(1)
     with session.undo_group():

@@ -69,10 +69,10 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
     assert (len(session.running()["app"]), get_failcounts(session)) == (2, {})
 
 
-@pytest.mark.parametrize("demo", sorted(one.name for one in DEMOS.iterdir()))
+@pytest.mark.parametrize("demo", sorted(path.name for path in DEMOS.iterdir()))
 def test_kill_stops_every_resource_of_the_lectures(demo: str) -> None:
-    head, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))
-    session, tested = Session.from_header(head), set()
+    header, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))
+    session, tested = Session.from_header(header), set()
     for row in (row for _, row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
         session.apply(row)
         for name, nodes in session.running().items():
@@ -136,40 +136,40 @@ def test_undo_reverts_a_whole_verb() -> None:
 @pytest.mark.parametrize(
     ("call", "message"),
     [
-        (lambda s: s.kill("wbe"), "Did you mean 'web'"),
-        (lambda s: s.kill("httpd", "node2"), "not running on node2"),
-        (lambda s: s.cleanup("httpd", "Node1"), "Did you mean 'node1'"),
-        (lambda s: s.move("web", "node1"), "exit status"),
-        (lambda s: s.unmove("x"), "Unknown resource"),
-        (lambda s: s.standby("node9"), "Unknown node"),
-        (lambda s: s.online("node1", tools="psc"), "Did you mean 'pcs'"),
-        (lambda s: s.power("node1", "off"), "True or False"),
-        (lambda s: s.view("node9"), "Unknown node"),
-        (lambda s: s.cib("node9"), "Unknown node"),
-        (lambda s: s.scores("node9"), "Unknown node"),
-        (lambda s: s.run("nod1", "ls"), "Did you mean 'node1'"),
-        (lambda s: s.why("htpd"), "Did you mean 'httpd'"),
-        (lambda s: s.why("httpd", "nod2"), "Did you mean 'node2'"),
-        (lambda s: s.why("httpd", lang="jp"), "Unknown language"),
-        (lambda s: s.why("httpd", moment=5), "no moment 5"),
-        (lambda s: s.remedies("httpd", "node9"), "Unknown node"),
-        (lambda s: s.fault("poweroff", node="node1"), "Did you mean 'power-off'"),
-        (lambda s: s.fault("unplug"), "needs the keyword 'node'"),
-        (lambda s: s.fault("unplug", node="node1", lnk=1), "Did you mean 'link'"),
-        (lambda s: s.fault("unplug", node="node1", link=1), "links=2"),
-        (lambda s: s.fault("cut", between=s.nodes, link=2), "Unknown link"),
-        (lambda s: s.fault("cut", between=["node1", "node1"]), "different"),
-        (lambda s: s.fault("host-down", host="192.168.1.1"), "Unknown host"),
-        (lambda s: s.fault("disk-lost", node="node1", disk="sdb"), "Unknown shared disk"),
-        (lambda s: s.apply({"fault": "unplug", "node": "node1", "link": 2}), "expected 0 or 1"),
-        (lambda s: Session("tutorail"), "Did you mean 'tutorial'"),
+        (lambda session: session.kill("wbe"), "Did you mean 'web'"),
+        (lambda session: session.kill("httpd", "node2"), "not running on node2"),
+        (lambda session: session.cleanup("httpd", "Node1"), "Did you mean 'node1'"),
+        (lambda session: session.move("web", "node1"), "exit status"),
+        (lambda session: session.unmove("x"), "Unknown resource"),
+        (lambda session: session.standby("node9"), "Unknown node"),
+        (lambda session: session.online("node1", tools="psc"), "Did you mean 'pcs'"),
+        (lambda session: session.power("node1", "off"), "True or False"),
+        (lambda session: session.view("node9"), "Unknown node"),
+        (lambda session: session.cib("node9"), "Unknown node"),
+        (lambda session: session.scores("node9"), "Unknown node"),
+        (lambda session: session.run("nod1", "ls"), "Did you mean 'node1'"),
+        (lambda session: session.why("htpd"), "Did you mean 'httpd'"),
+        (lambda session: session.why("httpd", "nod2"), "Did you mean 'node2'"),
+        (lambda session: session.why("httpd", lang="jp"), "Unknown language"),
+        (lambda session: session.why("httpd", moment=5), "no moment 5"),
+        (lambda session: session.remedies("httpd", "node9"), "Unknown node"),
+        (lambda session: session.fault("poweroff", node="node1"), "Did you mean 'power-off'"),
+        (lambda session: session.fault("unplug"), "needs the keyword 'node'"),
+        (lambda session: session.fault("unplug", node="node1", lnk=1), "Did you mean 'link'"),
+        (lambda session: session.fault("unplug", node="node1", link=1), "links=2"),
+        (lambda session: session.fault("cut", between=session.nodes, link=2), "Unknown link"),
+        (lambda session: session.fault("cut", between=["node1", "node1"]), "different"),
+        (lambda session: session.fault("host-down", host="192.168.1.1"), "Unknown host"),
+        (lambda session: session.fault("disk-lost", node="node1", disk="sdb"), "Unknown shared disk"),
+        (lambda session: session.apply({"fault": "unplug", "node": "node1", "link": 2}), "expected 0 or 1"),
+        (lambda session: Session("tutorail"), "Did you mean 'tutorial'"),
     ],
 )
 def test_rejected_call_changes_nothing(call: Callable[[Session], object], message: str) -> None:
     session = Session("tutorial")
     step = session.wait(1)
     session.undo()
-    session.add_listener(lambda: pytest.fail("watchers must not be notified"))
+    session.add_listener(lambda: pytest.fail("listeners must not be notified"))
     with pytest.raises(SessionError, match=message):
         call(session)
     assert (session.history, session.redo_stack) == ((), (step,))

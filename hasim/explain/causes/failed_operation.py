@@ -1,4 +1,4 @@
-"""Failed operations as causes, and what helps against them."""
+"""Causes and remedies for failed operations."""
 
 from __future__ import annotations
 
@@ -22,63 +22,69 @@ from hasim.pacemaker.scheduler.scores import ScoreCause
 
 @dataclass(frozen=True, slots=True)
 class FailureCauses:
-    """The causes that have to do with failed operations."""
+    """Builds the causes for failed operations."""
 
     cluster: WorkingSet
     cib: Cib
     candidates: CandidateGenerator
 
-    def blame_operation(self, failure: FailedOperation, key: str, **more: str) -> Cause:
-        """A failed operation as a cause; `key` selects its message."""
+    def blame_operation(self, failure: FailedOperation, key: str, **extra_fields: str) -> Cause:
+        """Return a failed operation as a cause with the given message key."""
         operation, node = failure.operation, failure.node
         result = describe_result(operation.rc, operation.status, operation.exit_reason)
-        mends = self._suggest_repairs(failure, result)
-        fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **more}
-        if missed := find_missing_constraints(self.cluster, failure):
-            other, missing = missed
-            mends = (self._suggest_constraints(failure.resource, other, missing), *mends)
+        fixes = self._suggest_repairs(failure, result)
+        fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
+        if dependency := find_missing_constraints(self.cluster, failure):
+            other, missing = dependency
+            fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = ", ".join(tag.removeprefix("rsc_") for tag in missing)
             key, fields = "alone", fields | {"other": other.configured_id, "missing": kinds}
-        return Cause(key, fields, mends[-1].edit, (node.name,), mends, elements=(operation.id,))
+        return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,))
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:
-        """The missing constraints between a resource and another that it needs, then a clean-up of all its failures."""
+        """Return a change that adds the missing constraints and cleans up all failures of the resource."""
         name = leaf.configured_id
-        failed = [each for each in self.cluster.failures if each.resource.configured_id == name]
-        cleaned = changes.combine_edits([self.candidates.suggest_cleanup(each.resource, each.node) for each in failed])
-        return changes.add_dependency(self.cib, leaf.top.configured_id, other.configured_id, missing, name, cleaned)
+        failed = [failure for failure in self.cluster.failures if failure.resource.configured_id == name]
+        cleanups = changes.combine_edits(
+            [self.candidates.suggest_cleanup(failure.resource, failure.node) for failure in failed]
+        )
+        return changes.add_dependency(self.cib, leaf.top.configured_id, other.configured_id, missing, name, cleanups)
 
     def _suggest_repairs(self, failure: FailedOperation, result: str) -> tuple[changes.RemedyChange, ...]:
-        """The remedies for a failed operation: a longer timeout if it timed out, and a repair with a clean-up."""
+        """Return a repair with a cleanup, preceded by a longer timeout if the operation timed out."""
         operation, leaf = failure.operation, failure.resource
         cleanup = self.candidates.suggest_cleanup(leaf, failure.node)
-        mends = [changes.repair(cleanup, result, missing=operation.rc == NOT_INSTALLED)]
+        fixes = [changes.repair(cleanup, result, missing=operation.rc == NOT_INSTALLED)]
         configured = leaf.operation_by_key.get((operation.operation, operation.interval_ms))
         if operation.status == TIMED_OUT and configured is not None:
             seconds = 2 * (parse_duration(configured.get("timeout")) or 20_000) // 1000
-            mends.insert(0, changes.extend_timeout(leaf.configured_id, configured, seconds))
-        return tuple(mends)
+            fixes.insert(0, changes.extend_timeout(leaf.configured_id, configured, seconds))
+        return tuple(fixes)
 
     def blame_threshold(self, owner: Resource, node: Node) -> Cause:
-        """The cause that a resource has failed on a node as often as its migration-threshold allows."""
-        leaf = next((each for each in owner.leaves() if failures(each, node)), next(owner.leaves()))
-        seen = [each for each in self.cluster.failures if each.node is node and each.resource.name == leaf.name]
-        mend = self.candidates.suggest_cleanup(leaf, node)
-        if seen:
-            last = seen[0].operation
+        """Return the cause for a resource that has reached its migration threshold on a node."""
+        leaf = next((leaf for leaf in owner.leaves() if failures(leaf, node)), next(owner.leaves()))
+        recorded = [
+            failure for failure in self.cluster.failures if failure.node is node and failure.resource.name == leaf.name
+        ]
+        fix = self.candidates.suggest_cleanup(leaf, node)
+        if recorded:
+            last = recorded[0].operation
             result = describe_result(last.rc, last.status, last.exit_reason)
-            mend = changes.repair(mend, result, missing=last.rc == NOT_INSTALLED)
-        count, most = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
-        key = "start-failed" if any(each.operation.operation == "start" for each in seen) else "failures"
-        fields = {"resource": leaf.name, "count": count, "threshold": most}
-        ids = [each.operation.id for each in seen]
-        return Cause(key, fields, mend.edit, (node.name,), (mend,), elements=("migration-threshold", *ids))
+            fix = changes.repair(fix, result, missing=last.rc == NOT_INSTALLED)
+        count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
+        key = "start-failed" if any(failure.operation.operation == "start" for failure in recorded) else "failures"
+        fields = {"resource": leaf.name, "count": count, "threshold": threshold}
+        ids = [failure.operation.id for failure in recorded]
+        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=("migration-threshold", *ids))
 
     def find_banning_failures(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
-        """The failures because of which a resource is kept off a node, whatever its threshold."""
+        """Yield the failures that ban a resource from a node regardless of its threshold."""
         names = {leaf.name for leaf in owner.top.leaves()}
-        found = [each for each in self.cluster.failures if each.resource.name in names]
-        exact = [each for each in found if each.operation.id == cause.id] or [e for e in found if e.node is node]
-        for each in exact:
-            key = "not-installed" if each.operation.rc == NOT_INSTALLED else "failed"
-            yield self.blame_operation(each, key)
+        related = [failure for failure in self.cluster.failures if failure.resource.name in names]
+        exact = [failure for failure in related if failure.operation.id == cause.id] or [
+            failure for failure in related if failure.node is node
+        ]
+        for failure in exact:
+            key = "not-installed" if failure.operation.rc == NOT_INSTALLED else "failed"
+            yield self.blame_operation(failure, key)

@@ -1,4 +1,4 @@
-"""Finds the node attribute that makes a location rule apply."""
+"""Identification of the node attribute that makes a location rule match."""
 
 from __future__ import annotations
 
@@ -15,32 +15,31 @@ from hasim.pacemaker.scheduler.node import Node
 def find_deciding_attribute(
     cluster: WorkingSet, rule: Element | None, node: Node
 ) -> tuple[str, str | None, str | None] | None:
-    """Return (attribute, its value, a value with which the rule would not apply); None if no attribute is the cause.
+    """Return (name, value, a value for which the rule would not match), or None if no attribute decides.
 
-    A value of None means that the attribute is not set. The function tries other values for each attribute in the rule
-    until the rule does not apply. If the rule takes its score from an attribute, that attribute is the cause.
+    A value of None means unset. A rule's ``score-attribute`` always counts as deciding.
     """
-    found = cluster.rules.references.resolve(rule) if rule is not None else None
-    if found is None:
+    resolved = cluster.rules.references.resolve(rule) if rule is not None else None
+    if resolved is None:
         return None
-    scoring = found.get("score-attribute") if found.get("score") is None else None
-    if scoring:
-        return scoring, node.attributes.get(scoring), "0"
+    score_attribute = resolved.get("score-attribute") if resolved.get("score") is None else None
+    if score_attribute:
+        return score_attribute, node.attributes.get(score_attribute), "0"
     context = replace(cluster.rules, groups=())
-    for name, value in _iter_alternative_values(found):
-        attributes = {each: text for each, text in node.attributes.items() if each != name}
+    for name, value in _iter_alternative_values(resolved):
+        attributes = {key: text for key, text in node.attributes.items() if key != name}
         if value is not None:
             attributes[name] = value
-        if node.attributes.get(name) != value and not evaluate_rule(found, context.for_node(attributes)):
+        if node.attributes.get(name) != value and not evaluate_rule(resolved, context.for_node(attributes)):
             return name, node.attributes.get(name), value
     return None
 
 
 def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
-    """The attributes that the rule tests, each with values that may change the result."""
-    for each in rule.walk():
-        name, value = each.get("attribute"), each.get("value") or ""
-        if each.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
+    """Yield (attribute, value) pairs that may change the result of a rule."""
+    for expression in rule.walk():
+        name, value = expression.get("attribute"), expression.get("value") or ""
+        if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue
         number = int(value) if value.lstrip("-").isdecimal() else None
         if number is not None:

@@ -1,4 +1,4 @@
-"""Why nodes that are lost hold up the others: without their votes there is no quorum, and they are not fenced."""
+"""Causes and remedies for lost nodes: missing quorum and pending fencing."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from hasim.pacemaker.scheduler.unclean_nodes import can_fence
 
 @dataclass(frozen=True, slots=True)
 class LostNodeCauses:
-    """The causes that have to do with lost nodes."""
+    """Builds the causes for lost nodes."""
 
     cluster: WorkingSet
     cib: Cib
     facts: RuntimeFacts
 
     def blame_quorum(self) -> Cause:
-        """The cause that this partition has no quorum, with the votes that are here and how to get the others back."""
-        down = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
+        """Return the cause for a partition without quorum."""
+        offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
         key, fields = "no-quorum", {"policy": self.cluster.options.no_quorum_policy}
         votes = self.facts.votes
         if votes is not None:
@@ -37,54 +37,54 @@ class LostNodeCauses:
             key,
             fields,
             lambda cib: cib.with_root_attributes({"have-quorum": "1"}),
-            remedies=tuple(mend for node in down for mend in self.suggest_rejoin(node)),
+            remedies=tuple(fix for node in offline for fix in self.suggest_rejoin(node)),
             elements=("no-quorum-policy",),
         )
 
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
-        """The change that brings a missing node back; none if only its network is cut, as no command helps then."""
-        really = self.facts.missing_nodes.get(node.name)
-        is_member = really is None and self.facts.votes is not None
-        if really == "network" or is_member:
+        """Return the change that brings a node back; none for a network fault, which no command repairs."""
+        problem = self.facts.missing_nodes.get(node.name)
+        is_member = problem is None and self.facts.votes is not None
+        if problem == "network" or is_member:
             return ()
-        return (changes.power_on(node.name) if really == "power" else changes.start_node(node.name),)
+        return (changes.power_on(node.name) if problem == "power" else changes.start_node(node.name),)
 
     def blame_pending_fencing(self, node: Node, leaf: Primitive) -> Cause:
-        """The cause that a node must be fenced first, with the reason why this does not happen."""
-        known = self.facts.fencing.get(node.name)
+        """Return the cause for a resource that waits for a node to be fenced."""
+        problem = self.facts.fencing.get(node.name)
         key, fields = "unfenced", {"resource": leaf.name}
-        if known is not None:
+        if problem is not None:
             key, fields = (
-                f"unfenced-{known.key}",
-                fields | {"devices": ", ".join(known.devices), "reason": known.reason},
+                f"unfenced-{problem.key}",
+                fields | {"devices": ", ".join(problem.devices), "reason": problem.reason},
             )
-        mend = changes.confirm_fencing(node.name)
-        mends = (*self._suggest_device_changes(node), mend)
-        return Cause(key, fields, mend.edit, (node.name,), mends, elements=known.devices if known else ())
+        fix = changes.confirm_fencing(node.name)
+        fixes = (*self._suggest_device_changes(node), fix)
+        return Cause(key, fields, fix.edit, (node.name,), fixes, elements=problem.devices if problem else ())
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
-        """The change that adds the node's name to a fence device that does not know it."""
-        known = self.facts.fencing.get(node.name)
-        for device in known.devices[:1] if known is not None and known.key == "unknown" else ():
-            mend = changes.add_fence_target(self.cib, device, node.name)
-            if mend is not None:
-                yield mend
+        """Yield a change that adds the node to a fence device that does not cover it."""
+        problem = self.facts.fencing.get(node.name)
+        for device in problem.devices[:1] if problem is not None and problem.key == "unknown" else ():
+            fix = changes.add_fence_target(self.cib, device, node.name)
+            if fix is not None:
+                yield fix
 
     def blame_unclean(self, node: Node) -> Cause:
-        """The cause that a node is unclean, with the reason why it is not fenced."""
-        start, known = changes.start_node(node.name), self.facts.fencing.get(node.name)
-        mends = (*self._suggest_device_changes(node), changes.confirm_fencing(node.name), *self.suggest_rejoin(node))
+        """Return the cause for an unclean node, including why it has not been fenced."""
+        start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
+        fixes = (*self._suggest_device_changes(node), changes.confirm_fencing(node.name), *self.suggest_rejoin(node))
         if not self.cluster.options.fencing_enabled:
-            return Cause("unclean-no-fencing", {}, start.edit, (node.name,), mends, elements=("stonith-enabled",))
+            return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, elements=("stonith-enabled",))
         if not self.cluster.has_fence_device:
             return Cause(
-                "unclean-no-device", {}, start.edit, (node.name,), (*mends, changes.add_fence_device(self.cib))
+                "unclean-no-device", {}, start.edit, (node.name,), (*fixes, changes.add_fence_device(self.cib))
             )
         if not can_fence(self.cluster, node) and not node.is_guest:
             quorum = self.blame_quorum()
             key = "unclean-no-quorum-votes" if self.facts.votes is not None else "unclean-no-quorum"
-            return replace(quorum, key=key, nodes=(node.name,), remedies=(*quorum.remedies, *mends))
-        if known is None:
-            return Cause("unclean", {}, start.edit, (node.name,), mends)
-        fields = {"devices": ", ".join(known.devices), "reason": known.reason}
-        return Cause(f"unclean-{known.key}", fields, start.edit, (node.name,), mends, elements=known.devices)
+            return replace(quorum, key=key, nodes=(node.name,), remedies=(*quorum.remedies, *fixes))
+        if problem is None:
+            return Cause("unclean", {}, start.edit, (node.name,), fixes)
+        fields = {"devices": ", ".join(problem.devices), "reason": problem.reason}
+        return Cause(f"unclean-{problem.key}", fields, start.edit, (node.name,), fixes, elements=problem.devices)

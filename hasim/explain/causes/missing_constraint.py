@@ -1,4 +1,4 @@
-"""A start that failed because another resource was not there yet, and no constraint says that it has to be."""
+"""Detection of starts that failed because a colocation or ordering with a prerequisite is missing."""
 
 from __future__ import annotations
 
@@ -17,77 +17,86 @@ _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("th
 
 
 class ConstraintPresence(Enum):
-    """Whether a constraint lets a resource follow another one."""
+    """Whether a mandatory constraint makes a resource depend on another."""
 
     PRESENT = auto()
     MISSING = auto()
     CONFLICTING = auto()
-    """There is one between them that says something else, which somebody has to look at."""
+    """A different constraint relates the two resources."""
 
 
 def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> tuple[Resource, tuple[str, ...]] | None:
-    """What a resource needed for its start and did not have, and the missing kinds of constraints.
+    """Return the prerequisite that a failed start lacked and the tags of the missing constraints.
 
-    The file system of a database is known, and the volume group of a file system. None if the failure was not that, if
-    the other resource may have been there, and if constraints between the two say anything but that.
+    Return None if the failure had another cause, the prerequisite may have been running, or a different
+    constraint
+    relates the two resources.
     """
     leaf, node, operation = failure.resource, failure.node.name, failure.operation
-    needed = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
-    if operation.operation != "start" or any(each.promoted for each in needed):
+    prerequisites = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
+    if operation.operation != "start" or any(prerequisite.promoted for prerequisite in prerequisites):
         return None
-    for footing in needed:
-        ids = {each.id for each in footing.on}
-        givers = [each for each in cluster.leaves() if each.configured_id in ids]
-        if footing.missing.rc != operation.rc or not givers or any(each.top is leaf.top for each in givers):
+    for footing in prerequisites:
+        ids = {provider.id for provider in footing.on}
+        providers = [leaf for leaf in cluster.leaves() if leaf.configured_id in ids]
+        if (
+            footing.missing.rc != operation.rc
+            or not providers
+            or any(provider.top is leaf.top for provider in providers)
+        ):
             continue
-        if any(_has_started_before(cluster.cib, node, each.attribute_name, operation) for each in givers):
+        if any(_has_started_before(cluster.cib, node, provider.attribute_name, operation) for provider in providers):
             continue
-        bonds = {tag: _check_constraint(cluster.cib, tag, leaf, givers[0]) for tag in _ENDPOINT_ATTRIBUTES}
-        missing = tuple(tag for tag, bond in bonds.items() if bond is ConstraintPresence.MISSING)
-        if missing and ConstraintPresence.CONFLICTING not in bonds.values():
-            return givers[0].top, missing
+        presence = {tag: _check_constraint(cluster.cib, tag, leaf, providers[0]) for tag in _ENDPOINT_ATTRIBUTES}
+        missing = tuple(tag for tag, state in presence.items() if state is ConstraintPresence.MISSING)
+        if missing and ConstraintPresence.CONFLICTING not in presence.values():
+            return providers[0].top, missing
     return None
 
 
-def _check_constraint(cib: Cib, tag: str, one: Resource, other: Resource) -> ConstraintPresence:
-    sides = [{each.configured_id for each in iter_lineage(resource)} for resource in (one, other)]
-    found = ConstraintPresence.MISSING
+def _check_constraint(cib: Cib, tag: str, dependent: Resource, primary: Resource) -> ConstraintPresence:
+    sides = [{ancestor.configured_id for ancestor in iter_lineage(resource)} for resource in (dependent, primary)]
+    presence = ConstraintPresence.MISSING
     for constraint in cib.constraints.all(tag):
-        named = list_referenced_ids(constraint)
-        if not all(named & side for side in sides):
+        referenced = list_referenced_ids(constraint)
+        if not all(referenced & side for side in sides):
             continue
         if _is_mandatory(constraint) and all(
             constraint.get(name) in side for name, side in zip(_ENDPOINT_ATTRIBUTES[tag], sides, strict=True)
         ):
             return ConstraintPresence.PRESENT
-        found = ConstraintPresence.CONFLICTING
-    return found
+        presence = ConstraintPresence.CONFLICTING
+    return presence
 
 
 def _is_mandatory(constraint: Element) -> bool:
-    """Whether it has to be kept, not only if it can be."""
+    """Return whether an ordering or colocation is mandatory."""
     if constraint.tag == "rsc_order":
         return constraint.get("kind", "Mandatory") == "Mandatory" and constraint.get("score", "1") != "0"
     return (parse_score(constraint.get("score")) or 0) >= INFINITY
 
 
 def _has_started_before(cib: Cib, node: str, resource: str, failure: HistoryEntry) -> bool:
-    """Whether a resource had been started on the node before the operation began that failed, as far as that is known.
+    """Return whether a resource had started on a node before the failed operation began.
 
-    Times have whole seconds. In the same transition both began at once, as no order keeps them apart.
+    Timestamps have a resolution of one second, so operations of the same transition count as simultaneous.
     """
     for state in cib.status.all("node_state"):
         for history in state.walk() if state.get("uname") == node else ():
             if history.tag == "lrm_resource" and history.id == resource:
-                last = [HistoryEntry.from_element(each) for each in history.all("lrm_rsc_op")]
-                up = [each for each in last if not each.interval_ms and each.rc == 0 and each.operation != "stop"]
-                before = (each for each in up if each.last_rc_change <= failure.last_rc_change)
-                return any(_get_transition_id(each) != _get_transition_id(failure) for each in before)
+                operations = [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
+                successful = [
+                    entry
+                    for entry in operations
+                    if not entry.interval_ms and entry.rc == 0 and entry.operation != "stop"
+                ]
+                earlier = (entry for entry in successful if entry.last_rc_change <= failure.last_rc_change)
+                return any(_get_transition_id(entry) != _get_transition_id(failure) for entry in earlier)
     return False
 
 
 def _get_transition_id(operation: HistoryEntry) -> str:
-    """The number of the transition that an operation belongs to, with the id of its DC."""
+    """Return the transition number and DC UUID of an operation."""
     _, _, rest = operation.transition_key.partition(":")
     number, _, rest = rest.partition(":")
     return f"{number}:{rest.partition(':')[2]}"

@@ -1,7 +1,4 @@
-"""Constraints that contradict each other: what the cluster has planned then waits for itself, and never begins.
-
-The real cluster says "Transition failed: terminated" in its log, and nothing more.
-"""
+"""Detection of constraints that form a cycle, which Pacemaker logs only as "Transition failed: terminated"."""
 
 from __future__ import annotations
 
@@ -31,64 +28,65 @@ TASKS: Final = {
     "demote": "demote",
     "demoted": "demote",
 }
-"""What is said of a task; groups and clones have a milestone before and one after what their members do."""
+"""The verb for each task. Groups and clones have one pseudo-action before and one after their members' actions."""
 MAX_TRIALS: Final = 12
-"""Constraints that are taken away in turn, to see whether the circle is gone."""
+"""The maximum number of constraints whose removal is tried."""
 
 CycleStep = tuple[str, str]
-"""A task and the resource that it is for."""
+"""A task and its resource."""
 
 
 def find_ordering_cycle(
-    decision: Decision, leaf: Primitive, decide: Callable[[CibEdit], Decision | None]
+    decision: Decision, leaf: Primitive, schedule_edited: Callable[[CibEdit], Decision | None]
 ) -> Iterator[Cause]:
-    """That what is planned for a primitive waits for itself, or for others that do.
-
-    `decide` gives the decision after an edit: so those constraints are found without which there is no such circle.
-    """
+    """Yield a cause if a primitive's actions wait for a cycle, naming the constraints whose removal breaks it."""
     steps = _find_cycle_steps(decision, leaf)
-    between = [one for one in decision.cluster.cib.constraints.children if _is_in_cycle(one, steps, decision.cluster)]
-    drops = []
-    for drop in islice(map(changes.remove_constraint, between), MAX_TRIALS):
-        without = decide(drop.edit)
-        if without is not None and _find_cycle_steps(without, leaf) != steps:
-            drops.append(drop)
-    if drops:
-        ids = tuple(drop.fields["id"] for drop in drops)
+    constraints = [
+        child for child in decision.cluster.cib.constraints.children if _is_in_cycle(child, steps, decision.cluster)
+    ]
+    removals = []
+    for removal in islice(map(changes.remove_constraint, constraints), MAX_TRIALS):
+        edited = schedule_edited(removal.edit)
+        if edited is not None and _find_cycle_steps(edited, leaf) != steps:
+            removals.append(removal)
+    if removals:
+        ids = tuple(removal.fields["id"] for removal in removals)
         chain = " → ".join(f"{task} {resource}" for task, resource in steps)
         fields = {"resource": leaf.name, "chain": chain, "ids": ", ".join(ids)}
-        yield Cause("circle", fields, drops[0].edit, (), tuple(drops), elements=ids, depth=CauseDepth.RULE)
+        yield Cause("circle", fields, removals[0].edit, (), tuple(removals), elements=ids, depth=CauseDepth.RULE)
 
 
 def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: WorkingSet) -> bool:
-    """Whether a constraint is between two resources of a circle."""
+    """Return whether a constraint relates two resources of a cycle."""
     if constraint.tag not in ("rsc_order", "rsc_colocation"):
         return False
-    named = list_referenced_ids(constraint)
-    held = set()
+    referenced = list_referenced_ids(constraint)
+    endpoints = set()
     for name in {resource for _, resource in steps}:
-        found = cluster.resource(name)
-        owners = {each.configured_id for each in iter_lineage(found)} if found is not None else {name}
-        held.add(frozenset(owners & named))
-    return len(held - {frozenset()}) > 1
+        member = cluster.resource(name)
+        owners = {ancestor.configured_id for ancestor in iter_lineage(member)} if member is not None else {name}
+        endpoints.add(frozenset(owners & referenced))
+    return len(endpoints - {frozenset()}) > 1
 
 
 def _find_cycle_steps(decision: Decision, leaf: Primitive) -> tuple[CycleStep, ...]:
-    """The steps from one that is planned for the primitive into a circle and once around it; () if there is none."""
+    """Return the steps from one of the primitive's actions into a cycle and around it; () without a cycle."""
     graph = decision.graph
     # Without the inputs that are absent from the transition, only a cycle can keep an action from running.
-    synapses = tuple(replace(s, inputs=tuple(i for i in s.inputs if i in graph.actions)) for s in graph.synapses)
+    synapses = tuple(
+        replace(synapse, inputs=tuple(i for i in synapse.inputs if i in graph.actions)) for synapse in graph.synapses
+    )
     done = {action.id for action in replace(graph, synapses=synapses).carried_out()}
     inputs = {
-        action.id: [each for each in synapse.inputs if each not in done]
+        action.id: [session_input for session_input in synapse.inputs if session_input not in done]
         for synapse in synapses
         for action in synapse.actions
         if action.id not in done
     }
-    own = (leaf.id, leaf.attribute_name)
+    names = (leaf.id, leaf.attribute_name)
     for first in inputs:
         action = graph.actions[first]
-        if action.primitive is not None and action.primitive.id in own and _to_step(action) is not None:
+        if action.primitive is not None and action.primitive.id in names and _to_step(action) is not None:
             return _summarize_path(decision, _trace_cycle(inputs, first))
     return ()
 
@@ -107,16 +105,23 @@ def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
 
 
 def _to_step(action: GraphAction) -> CycleStep | None:
-    """What an action does to which resource; None for anything else, such as a monitor."""
+    """Return the task and resource of an action, or None for tasks such as monitor."""
     resource, task, _ = split_key(action.operation_key)
-    told = TASKS.get(task)
-    return (told, action.primitive.id if action.primitive is not None else resource) if told else None
+    verb = TASKS.get(task)
+    return (verb, action.primitive.id if action.primitive is not None else resource) if verb else None
 
 
-def _summarize_path(decision: Decision, way: list[int]) -> tuple[CycleStep, ...]:
-    """The steps of a way; those of a group or clone only where none of its members does the same."""
-    found = [(step, one.primitive) for number in way if (step := _to_step(one := decision.graph.actions[number]))]
-    owners = {leaf.id: [each.id for each in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
-    by_members = {(step[0], each) for step, own in found if own for each in owners.get(own.long_id or own.id, ())}
-    steps = [step for step, own in found if own or step not in by_members]
+def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...]:
+    """Convert actions to steps, omitting group and clone actions that a member repeats."""
+    pairs = [
+        (step, action.primitive) for number in path if (step := _to_step(action := decision.graph.actions[number]))
+    ]
+    owners = {leaf.id: [ancestor.id for ancestor in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
+    by_members = {
+        (step[0], owner)
+        for step, primitive in pairs
+        if primitive
+        for owner in owners.get(primitive.long_id or primitive.id, ())
+    }
+    steps = [step for step, primitive in pairs if primitive or step not in by_members]
     return tuple(step for step, _ in groupby(steps))

@@ -1,4 +1,4 @@
-"""Explains why a resource runs on its node and not on another."""
+"""Explanation of why a resource runs on one node rather than another."""
 
 from __future__ import annotations
 
@@ -18,102 +18,114 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
 
 MAX_OTHER_NODES = 8
-"""How many other nodes to examine; on any further ones the causes are mostly the same."""
+"""How many other nodes to examine; further nodes rarely add new causes."""
 
 
 def explain_placement(
     decision: Decision, leaf: Primitive, state: PredictedState, lang: str
 ) -> tuple[str, dict[str, str], list[Cause]]:
-    """Return (situation, fields, causes): what favours its node, and what keeps the resource off the others."""
-    walk = BlockerSearch(decision)
-    several = _explain_multiple_active(walk, leaf, lang)
-    if several is not None:
-        return several
-    same = [each for each in decision.cluster.leaves() if each.configured_id == leaf.configured_id]
-    fresh = [node for node in state.planned if node not in state.current]
-    if state.current:  # of a clone, the instance to which something happens is the one to speak of
-        leaf = next((each for each in same if each.assigned is not None and each.assigned.name in fresh), leaf)
-    here = leaf.assigned if leaf.assigned is not None else next(iter(leaf.active_on), None)
-    name = here.name if here is not None else ""
+    """Return the situation, the message fields, and the causes that keep the resource off other nodes."""
+    search = BlockerSearch(decision)
+    multiple_active = _explain_multiple_active(search, leaf, lang)
+    if multiple_active is not None:
+        return multiple_active
+    instances = [instance for instance in decision.cluster.leaves() if instance.configured_id == leaf.configured_id]
+    new_nodes = [node for node in state.planned if node not in state.current]
+    if state.current:  # for a clone, describe the instance that changes
+        leaf = next(
+            (
+                instance
+                for instance in instances
+                if instance.assigned is not None and instance.assigned.name in new_nodes
+            ),
+            leaf,
+        )
+    host = leaf.assigned if leaf.assigned is not None else next(iter(leaf.active_on), None)
+    name = host.name if host is not None else ""
     others = [node for node in decision.cluster.nodes if node.name not in state.planned][:MAX_OTHER_NODES]
-    barred: list[Cause] = []
-    open_: list[Node] = []
+    blockers: list[Cause] = []
+    allowed: list[Node] = []
     for node in others:
-        found = merge_causes(walk.reset().find_blockers_on_node(leaf, node))
-        barred += sorted(found, key=lambda each: (each.depth, len(each.links)))[:1]
-        open_ += [] if found else [node]
-    causes = merge_causes(barred)
-    chain = walk.scores.trace_dominant_cause(leaf.id, name)
-    told = [each.describe(lang) for each in causes[:2]]
-    for_it = _explain_preference(walk, leaf, name, chain, open_, lang)
-    named = {id for each in causes[:2] for id in each.elements}
-    telling = _is_informative(chain) and chain[-1].id not in named
-    told = [for_it, *told] if open_ or not told else [*told, for_it] if telling else told
-    moving = [node for node in state.current if node not in state.planned]
-    failed = _find_monitor_failures(walk, leaf, state)
+        node_blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node))
+        blockers += sorted(node_blockers, key=lambda cause: (cause.depth, len(cause.links)))[:1]
+        allowed += [] if node_blockers else [node]
+    causes = merge_causes(blockers)
+    chain = search.scores.trace_dominant_cause(leaf.id, name)
+    parts = [cause.describe(lang) for cause in causes[:2]]
+    preference = _explain_preference(search, leaf, name, chain, allowed, lang)
+    mentioned = {id for cause in causes[:2] for id in cause.elements}
+    is_informative = _is_informative(chain) and chain[-1].id not in mentioned
+    parts = [preference, *parts] if allowed or not parts else [*parts, preference] if is_informative else parts
+    old_nodes = [node for node in state.current if node not in state.planned]
+    failed = _find_monitor_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
-    if not (recovers and moving and causes):  # what keeps it off its old node says more than the last failure
-        told = [*(each.describe(lang) for each in failed), *told]
+    if not (recovers and old_nodes and causes):  # a ban on the old node is more informative than the failure
+        parts = [*(failure.describe(lang) for failure in failed), *parts]
         causes = [*failed, *causes]
-    again = next(filter(None, (explain_restart(walk, each, lang) for each in same)), "")
-    if again or recovers:
-        told = [again] if again and not failed else told[:1]
-    situation = "moves" if moving else "restarts" if again or recovers else "starts" if fresh else "here"
+    restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
+    if restart or recovers:
+        parts = [restart] if restart and not failed else parts[:1]
+    situation = "moves" if old_nodes else "restarts" if restart or recovers else "starts" if new_nodes else "here"
     staying = [node for node in state.planned if node in state.current]
-    places = {"starts": fresh, "restarts": staying}.get(situation, list(state.planned))
-    for each in same if situation == "here" else ():
-        if each.next_role is Role.PROMOTED and each.role is not Role.PROMOTED and each.assigned is not None:
-            situation, places, told = "promotes", [each.assigned.name], [_explain_promotion(walk, each, lang)]
-    told = [each for each in told if each] or [
+    nodes = {"starts": new_nodes, "restarts": staying}.get(situation, list(state.planned))
+    for instance in instances if situation == "here" else ():
+        if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
+            situation, nodes, parts = "promotes", [instance.assigned.name], [_explain_promotion(search, instance, lang)]
+    parts = [part for part in parts if part] or [
         translate("here.everywhere" if len(state.planned) > 1 else "here.only", lang)
     ]
     fields = {
-        "nodes": format_list(places, lang),
-        "before": format_list(moving, lang),
-        "reason": translate("why.separator", lang).join(told),
+        "nodes": format_list(nodes, lang),
+        "before": format_list(old_nodes, lang),
+        "reason": translate("why.separator", lang).join(parts),
     }
     return situation, fields, causes
 
 
-def _explain_promotion(walk: BlockerSearch, leaf: Primitive, lang: str) -> str:
-    """What favours the promotion of an instance most; "" if nothing does."""
-    _, found = walk.get_promotion_score(leaf)
-    best = max(found.causes if found is not None else (), key=lambda each: each.score, default=None)
+def _explain_promotion(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
+    """Describe the largest positive term of an instance's promotion score, if any."""
+    _, record = search.get_promotion_score(leaf)
+    best = max(record.causes if record is not None else (), key=lambda cause: cause.score, default=None)
     if best is None or best.score <= 0:
         return ""
     return translate("here.because", lang, reason=describe_score_cause(best, lang), score=format_score(best.score))
 
 
 def _explain_multiple_active(
-    walk: BlockerSearch, leaf: Primitive, lang: str
+    search: BlockerSearch, leaf: Primitive, lang: str
 ) -> tuple[str, dict[str, str], list[Cause]] | None:
-    """The situation of a resource that is active on several nodes and will be on one; None if it is no such one.
-
-    A live migration that was interrupted also leaves a resource on two nodes, and is none.
-    """
+    """Explain the recovery of a multiple-active resource; None otherwise, including partial migrations."""
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
     if leaf.assigned is None or migrating or not is_on_several(leaf):
         return None
-    stops = [each for each in walk.decision.actions if each.resource is leaf and each.task == "stop" and each.required]
-    causes = list(walk.find_multiple_active(leaf))
+    stops = [
+        action
+        for action in search.decision.actions
+        if action.resource is leaf and action.task == "stop" and action.required
+    ]
+    causes = list(search.find_multiple_active(leaf))
     fields = {
         "nodes": leaf.assigned.name,
-        "before": format_list([each.node.name for each in stops if each.node is not None], lang),
-        "reason": translate("why.separator", lang).join(each.describe(lang) for each in causes),
+        "before": format_list([stop.node.name for stop in stops if stop.node is not None], lang),
+        "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
     }
-    again = any(each.node is leaf.assigned for each in stops) or leaf.assigned not in leaf.active_on
-    return "restarts.twice" if again else "restarts.twice-kept", fields, causes
+    restarts = any(stop.node is leaf.assigned for stop in stops) or leaf.assigned not in leaf.active_on
+    return "restarts.twice" if restarts else "restarts.twice-kept", fields, causes
 
 
-def _find_monitor_failures(walk: BlockerSearch, leaf: Primitive, state: PredictedState) -> list[Cause]:
-    """The failures of recurring operations on the nodes where the resource is running."""
-    found = []
-    for each in walk.cluster.failures:
-        if each.resource.name == leaf.name and each.node.name in state.current and each.operation.interval_ms > 0:
-            count = failures(leaf, each.node)
+def _find_monitor_failures(search: BlockerSearch, leaf: Primitive, state: PredictedState) -> list[Cause]:
+    """Return the failed recurring operations on the resource's current nodes."""
+    causes = []
+    for failure in search.cluster.failures:
+        if (
+            failure.resource.name == leaf.name
+            and failure.node.name in state.current
+            and failure.operation.interval_ms > 0
+        ):
+            count = failures(leaf, failure.node)
             key = "restarted" if "stop" not in state.tasks else "recovers-again" if count > 1 else "recovers"
-            found.append(walk.failures.blame_operation(each, key, count=format_score(count)))
-    return merge_causes(found)
+            causes.append(search.failures.blame_operation(failure, key, count=format_score(count)))
+    return merge_causes(causes)
 
 
 def _is_informative(chain: tuple[ScoreCause, ...]) -> bool:
@@ -121,24 +133,24 @@ def _is_informative(chain: tuple[ScoreCause, ...]) -> bool:
 
 
 def _explain_preference(
-    walk: BlockerSearch, leaf: Primitive, node: str, chain: tuple[ScoreCause, ...], others: list[Node], lang: str
+    search: BlockerSearch, leaf: Primitive, node: str, chain: tuple[ScoreCause, ...], others: list[Node], lang: str
 ) -> str:
-    """What favours the node and, if there is an alternative, what favours the best one, as part of a sentence."""
+    """Describe what favors the chosen node and what favors the best alternative."""
     if not chain:
         return translate("here.equal", lang) if others else ""
-    words = translate(
+    text = translate(
         "here.because", lang, reason=describe_score_cause(chain[-1], lang), score=format_score(chain[-1].score)
     )
-    rivals = [(walk.scores.get_breakdown(leaf.id, each.name).score or 0, each.name) for each in others]
+    rivals = [(search.scores.get_breakdown(leaf.id, other.name).score or 0, other.name) for other in others]
     best = max(rivals, default=(0, ""))
-    against = walk.scores.trace_dominant_cause(leaf.id, best[1]) if best[0] > 0 else ()
-    if against:
-        mine = walk.scores.get_breakdown(leaf.id, node).score
-        words += translate(
-            "here.as_much" if best[0] == mine else "here.although",
+    rival_chain = search.scores.trace_dominant_cause(leaf.id, best[1]) if best[0] > 0 else ()
+    if rival_chain:
+        own_score = search.scores.get_breakdown(leaf.id, node).score
+        text += translate(
+            "here.as_much" if best[0] == own_score else "here.although",
             lang,
             node=best[1],
-            reason=describe_score_cause(against[-1], lang),
-            score=format_score(against[-1].score),
+            reason=describe_score_cause(rival_chain[-1], lang),
+            score=format_score(rival_chain[-1].score),
         )
-    return words
+    return text

@@ -1,4 +1,4 @@
-"""Explains why a resource is restarted on its node, following the reasons from resource to resource."""
+"""Explanation of why a resource restarts in place."""
 
 from __future__ import annotations
 
@@ -11,45 +11,47 @@ from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.summary import ResourceRow
 
 RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
-"""The verbs in the transition summary for resources that stay on their node."""
+"""The verbs of the transition summary for resources that stay on their node."""
 
 
-def explain_restart(walk: BlockerSearch, leaf: Primitive, lang: str) -> str:
-    """The first reason for a restart and the resources through which it leads to this one; "" without a restart."""
-    rows = {row.resource: row for row in walk.decision.summary.resources}
+def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
+    """Return the root reason for a restart and the chain of resources that propagates it; "" without a restart."""
+    rows = {row.resource: row for row in search.decision.summary.resources}
     row, links = rows.get(leaf.id), list[CauseLink]()
     if row is None or row.verb not in RESTART_VERBS:
         return ""
     seen = {leaf.id}
     while True:
-        other = walk.cluster.resource(row.reason.resource if row.reason else "")
-        behind = [rows[part.id] for part in other.leaves() if part.id in rows] if other is not None else []
-        further = next((each for each in behind if each.resource not in seen), None)
-        if other is None or further is None:
+        other = search.cluster.resource(row.reason.resource if row.reason else "")
+        related = [rows[part.id] for part in other.leaves() if part.id in rows] if other is not None else []
+        following = next((candidate for candidate in related if candidate.resource not in seen), None)
+        if other is None or following is None:
             break
-        links.append(CauseLink("after", row.resource, further.resource))
-        seen.add(further.resource)
-        row = further
-    root = _explain_root(walk, row, lang)
+        links.append(CauseLink("after", row.resource, following.resource))
+        seen.add(following.resource)
+        row = following
+    root = _explain_root(search, row, lang)
     if row.reason and links:
         root = translate("restarts.root", lang, resource=row.resource, reason=root)
     return translate("why.separator", lang).join(
-        [*([root] if root else []), *([format_list([e.describe(lang) for e in links], lang)] if links else [])]
+        [*([root] if root else []), *([format_list([link.describe(lang) for link in links], lang)] if links else [])]
     )
 
 
-def _explain_root(walk: BlockerSearch, row: ResourceRow, lang: str) -> str:
-    """Why the first resource of a chain is restarted, or what else happens to it; "" if nothing is known."""
+def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
+    """Describe what happens to the first resource of a restart chain; "" if it is unknown."""
     if row.reason:
         return describe_reason(row.reason, lang)
-    leaf = next((each for each in walk.cluster.leaves() if each.id == row.resource), None)
+    leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
     if leaf is None:
         return ""
-    failed = [each for each in walk.cluster.failures if each.resource is leaf and each.node in leaf.active_on]
+    failed = [
+        failure for failure in search.cluster.failures if failure.resource is leaf and failure.node in leaf.active_on
+    ]
     if row.verb == "Recover" and failed:
-        return walk.failures.blame_operation(failed[0], "failed").describe(lang)
+        return search.failures.blame_operation(failed[0], "failed").describe(lang)
     if is_on_several(leaf):
-        return next((each.describe(lang) for each in walk.find_multiple_active(leaf)), "")
+        return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
     if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
         return translate("reason.unfinished-migration", lang)
     fields = {"resource": row.resource, "before": row.origin, "node": row.destination}

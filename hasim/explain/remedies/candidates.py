@@ -1,7 +1,4 @@
-"""Finds changes that may bring a resource to a node, from the causes that keep it away.
-
-`hasim.explain.remedies.search` tries whether they are sufficient.
-"""
+"""Candidate changes for placing a resource on a node, derived from the causes of its scores."""
 
 from __future__ import annotations
 
@@ -24,24 +21,24 @@ _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 
 
 def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[RemedyChange]:
-    """The changes that may bring the primitive `resource` to `node`, without repetitions."""
-    finder = CandidateGenerator(cluster)
-    found: dict[RemedyChange, None] = {}
+    """Return the distinct changes that may place a primitive on a node."""
+    generator = CandidateGenerator(cluster)
+    candidates: dict[RemedyChange, None] = {}
     for leaf in list_instances(cluster, resource):
-        for each in finder.suggest_for_resource(leaf, node):
-            found.setdefault(each)
-    return list(found)
+        for candidate in generator.suggest_for_resource(leaf, node):
+            candidates.setdefault(candidate)
+    return list(candidates)
 
 
 def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
-    """The primitive with this id, or all its instances; the name of one instance also means all of them."""
-    named = cluster.resource(resource)
-    wanted = named.configured_id if isinstance(named, Primitive) else resource
-    return [leaf for leaf in cluster.leaves() if leaf.configured_id == wanted]
+    """Return all instances of a primitive, given its id or the name of one instance."""
+    match = cluster.resource(resource)
+    configured_id = match.configured_id if isinstance(match, Primitive) else resource
+    return [leaf for leaf in cluster.leaves() if leaf.configured_id == configured_id]
 
 
 class CandidateGenerator:
-    """Finds what keeps a resource off a node, and follows colocations to other resources."""
+    """Suggests changes against whatever keeps a resource off a node, following colocations."""
 
     def __init__(self, cluster: WorkingSet) -> None:
         self.cluster = cluster
@@ -50,22 +47,22 @@ class CandidateGenerator:
         self._visited: set[tuple[Resource, Node]] = set()
 
     def suggest_for_resource(self, leaf: Primitive, node: Node) -> Iterator[RemedyChange]:
-        """The changes that may bring a primitive to a node."""
+        """Yield the changes that may place a primitive on a node."""
         if (leaf, node) in self._visited:
             return
         self._visited.add((leaf, node))
         yield from self._fix_properties()
         yield from self._fix_meta_attributes(leaf)
         yield from self._fix_node(node)
-        bill = self.scores.get_breakdown(leaf.id, node.name)
-        if bill.score is None:
+        breakdown = self.scores.get_breakdown(leaf.id, node.name)
+        if breakdown.score is None:
             yield from self._fix_opt_in(leaf, node)
-        elif bill.score < 0:
-            yield from self._fix_negative_scores(bill.causes, leaf, node)
+        elif breakdown.score < 0:
+            yield from self._fix_negative_scores(breakdown.causes, leaf, node)
         else:
-            yield from self._outscore_winner(leaf, node, bill.score, bill.causes)
+            yield from self._outscore_winner(leaf, node, breakdown.score, breakdown.causes)
 
-    # -- causes that concern all resources --
+    # -- cluster and node settings --
 
     def _fix_properties(self) -> Iterator[RemedyChange]:
         options = self.cluster.options
@@ -99,23 +96,25 @@ class CandidateGenerator:
     # -- settings of the resource and its parents --
 
     def _fix_meta_attributes(self, leaf: Primitive) -> Iterator[RemedyChange]:
-        for each in iter_lineage(leaf):
-            if each.meta.get("target-role", "").lower() == "stopped":
-                yield changes.set_meta_attribute(self.find_meta_holder(each, "target-role"), "target-role", "Started")
-            if each.meta.get("is-managed") is not None and not is_true(each.meta["is-managed"]):
-                yield changes.set_meta_attribute(self.find_meta_holder(each, "is-managed"), "is-managed", "true")
-            if is_true(each.meta.get("maintenance")) and not self.cluster.options.maintenance_mode:
-                yield changes.set_meta_attribute(self.find_meta_holder(each, "maintenance"), "maintenance", "false")
+        for ancestor in iter_lineage(leaf):
+            if ancestor.meta.get("target-role", "").lower() == "stopped":
+                yield changes.set_meta_attribute(
+                    self.find_meta_holder(ancestor, "target-role"), "target-role", "Started"
+                )
+            if ancestor.meta.get("is-managed") is not None and not is_true(ancestor.meta["is-managed"]):
+                yield changes.set_meta_attribute(self.find_meta_holder(ancestor, "is-managed"), "is-managed", "true")
+            if is_true(ancestor.meta.get("maintenance")) and not self.cluster.options.maintenance_mode:
+                yield changes.set_meta_attribute(self.find_meta_holder(ancestor, "maintenance"), "maintenance", "false")
         if leaf.blocked or leaf.failed:
             for node in leaf.active_on:
                 yield self.suggest_cleanup(leaf, node)
 
     def find_meta_holder(self, resource: Resource, name: str) -> str:
-        """The id of the resource that has, or should get, a meta-attribute: itself or the innermost parent with it."""
-        for each in iter_lineage(resource):
-            found = self.cib.by_id(each.configured_id)
-            if found is not None and any(pair.get("name") == name for pair in _iter_meta_pairs(found)):
-                return each.configured_id
+        """Return the id of the innermost resource that sets a meta-attribute, or of the one that should."""
+        for ancestor in iter_lineage(resource):
+            element = self.cib.by_id(ancestor.configured_id)
+            if element is not None and any(pair.get("name") == name for pair in _iter_meta_pairs(element)):
+                return ancestor.configured_id
         outer = resource.top if resource.in_clone is not None else resource
         return outer.configured_id
 
@@ -170,33 +169,33 @@ class CandidateGenerator:
                     yield from self._fix_meta_attributes(leaf)
 
     def _remove_constraint(self, id: str) -> Iterator[RemedyChange]:
-        """The removal of the constraint with this id, or with a part that has it."""
+        """Yield the removal of the constraint that has or contains an id."""
         for constraint in self.cib.constraints.children:
-            if constraint.id == id or any(each.id == id for each in constraint.walk()):
-                together = changes.unmove(constraint, self.cib)
-                yield together if together.fields["id"] == constraint.id else changes.remove_constraint(constraint)
+            if constraint.id == id or any(element.id == id for element in constraint.walk()):
+                clear = changes.unmove(constraint, self.cib)
+                yield clear if clear.fields["id"] == constraint.id else changes.remove_constraint(constraint)
                 return
 
     def _satisfy_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
-        """Other values for permanent attributes that a rule tests."""
-        found = self.cib.by_id(rule) if rule else None
-        for each in found.all("expression") if found is not None else ():
-            name, operation = each.get("attribute") or "", each.get("operation") or ""
-            by_agents = any(name in other.transient for other in self.cluster.nodes)
-            if operation in _EXPRESSIONS and name and not name.startswith("#") and not by_agents:
-                yield changes.set_node_attribute(node.name, name, each.get("value") or "1")
+        """Yield new values for the permanent attributes that a rule tests."""
+        element = self.cib.by_id(rule) if rule else None
+        for expression in element.all("expression") if element is not None else ():
+            name, operation = expression.get("attribute") or "", expression.get("operation") or ""
+            is_transient = any(name in other.transient for other in self.cluster.nodes)
+            if operation in _EXPRESSIONS and name and not name.startswith("#") and not is_transient:
+                yield changes.set_node_attribute(node.name, name, expression.get("value") or "1")
 
     def suggest_cleanup(self, resource: Resource, node: Node) -> RemedyChange:
-        """The clean-up of a resource, and of everything in the same group or clone, on a node."""
+        """Return the cleanup of a resource, with the rest of its group or clone, on a node."""
         active: dict[str, bool] = {}
         for leaf in resource.top.leaves():
             for name in {leaf.attribute_name, leaf.configured_id, leaf.id}:
                 active[name] = active.get(name, False) or node in leaf.active_on
         members = set(resource.top.leaves())
         failed = tuple(
-            each.element
-            for each in self.cluster.failures
-            if each.node is node and each.resource in members and each.element is not None
+            failure.element
+            for failure in self.cluster.failures
+            if failure.node is node and failure.resource in members and failure.element is not None
         )
         return changes.clean_up(next(resource.leaves()).configured_id, node.name, active, failed)
 
@@ -209,7 +208,7 @@ class CandidateGenerator:
                 )
 
     def _relocate(self, other: Resource, node: Node) -> Iterator[RemedyChange]:
-        """The changes that bring another resource to the node, or ban it from there if it is already there."""
+        """Yield changes that bring another resource to the node, or ban it if it is already there."""
         leaf = next(other.leaves(), None)
         if leaf is None:
             return
@@ -219,31 +218,31 @@ class CandidateGenerator:
             yield from self.suggest_for_resource(leaf, node)
 
     def _fix_ticket(self, id: str) -> Iterator[RemedyChange]:
-        found = self.cib.by_id(id)
-        if found is not None and found.get("ticket"):
-            yield changes.grant_ticket(found.get("ticket") or "")
-            yield changes.remove_constraint(found)
+        constraint = self.cib.by_id(id)
+        if constraint is not None and constraint.get("ticket"):
+            yield changes.grant_ticket(constraint.get("ticket") or "")
+            yield changes.remove_constraint(constraint)
 
     def suggest_health_fixes(self, node: Node) -> Iterator[RemedyChange]:
-        """Changes that declare a node healthy; the last one disables the health check."""
+        """Yield changes that mark a node healthy and, last, one that disables health checks."""
         for name in node.permanent:
             if name.startswith("#health") and name not in node.transient:
                 yield changes.set_node_attribute(node.name, name, "green", "health")
         yield changes.set_property("node-health-strategy", "none")
 
     def suggest_capacity(self, owner: Resource, node: Node) -> Iterator[RemedyChange]:
-        """Changes that give a node more capacity; the last one disables the capacity check."""
+        """Yield changes that raise a node's capacity and, last, one that disables capacity checks."""
         for leaf in owner.leaves():
             for name, amount in leaf.utilization.items():
-                left = node.capacity.get(name, 0)
-                if left < amount:
+                remaining = node.capacity.get(name, 0)
+                if remaining < amount:
                     yield changes.set_capacity(
-                        node.name, name, str(_read_capacity(self.cib, node, name) + amount - left)
+                        node.name, name, str(_read_capacity(self.cib, node, name) + amount - remaining)
                     )
         yield changes.set_property("placement-strategy", "default")
 
     def suggest_clone_limits(self, owner: Resource) -> Iterator[RemedyChange]:
-        """Higher limits for the clone to which an instance belongs."""
+        """Yield changes that raise the instance limits of a clone."""
         clone = owner.in_clone
         if isinstance(clone, Clone):
             holder = clone.configured_id
@@ -253,19 +252,19 @@ class CandidateGenerator:
                 yield changes.set_meta_attribute(holder, "clone-node-max", str(clone.clone_node_max + 1))
 
     def suggest_discovery_fixes(self, owner: Resource) -> Iterator[RemedyChange]:
-        """The removal of constraints that restrict a resource to the nodes that they name."""
-        for each in iter_lineage(owner):
-            for location in each.locations:
-                found = self.cib.by_id(location.id)
-                if found is not None and found.get("resource-discovery") == "exclusive":
-                    yield changes.remove_constraint(found)
+        """Yield the removal of constraints with ``resource-discovery=exclusive``."""
+        for ancestor in iter_lineage(owner):
+            for location in ancestor.locations:
+                constraint = self.cib.by_id(location.id)
+                if constraint is not None and constraint.get("resource-discovery") == "exclusive":
+                    yield changes.remove_constraint(constraint)
 
     # -- causes for the choice of another node --
 
     def _outscore_winner(
         self, leaf: Primitive, node: Node, score: int, causes: tuple[ScoreCause, ...]
     ) -> Iterator[RemedyChange]:
-        """The changes for a resource that may run on the node, but is assigned to another node or to none."""
+        """Yield changes for a resource that is allowed on the node but not assigned to it."""
         winner = leaf.assigned
         if winner is None or winner is node:
             entry = leaf.scores.get(node)
@@ -287,7 +286,7 @@ class CandidateGenerator:
         yield from self._fix_negative_scores(causes, leaf, node)
 
     def _remove_preferences(self, causes: Iterable[ScoreCause], owner: Resource) -> Iterator[RemedyChange]:
-        """The removal of what favours another node."""
+        """Yield changes that remove the positive terms of another node's score."""
         for cause in causes:
             if cause.score <= 0:
                 continue
@@ -313,11 +312,11 @@ class CandidateGenerator:
 
     # -- orderings --
 
-    def suggest_for_orderings(self, leaf: Primitive, barred_by: Iterable[Resource]) -> Iterator[RemedyChange]:
-        """The changes for a resource that has its node but cannot start, because others that come first cannot."""
-        blockers = list(barred_by)
-        ids = {each.id for other in blockers for part in other.leaves() for each in iter_lineage(part)}
-        own = {each.configured_id for each in iter_lineage(leaf)}
+    def suggest_for_orderings(self, leaf: Primitive, blocking: Iterable[Resource]) -> Iterator[RemedyChange]:
+        """Yield changes for an assigned resource that waits for others that cannot start."""
+        blockers = list(blocking)
+        ids = {ancestor.id for other in blockers for part in other.leaves() for ancestor in iter_lineage(part)}
+        own_ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
         for other in blockers:
             for part in other.leaves():
                 for node in self.cluster.nodes:
@@ -325,34 +324,34 @@ class CandidateGenerator:
                         yield from self.suggest_for_resource(part, node)
         for ordering in self.cib.constraints.all("rsc_order"):
             names = {ordering.get("first"), ordering.get("then")}
-            names |= {each.id for each in ordering.walk() if each.tag == "resource_ref"}
-            if names & own and names & ids:
+            names |= {element.id for element in ordering.walk() if element.tag == "resource_ref"}
+            if names & own_ids and names & ids:
                 yield changes.remove_constraint(ordering)
 
 
 def iter_lineage(resource: Resource | None) -> Iterator[Resource]:
-    """A resource and its parents, from the inside out."""
+    """Yield a resource and its ancestors, innermost first."""
     while resource is not None:
         yield resource
         resource = resource.parent
 
 
 def list_referenced_ids(constraint: Element) -> set[str | None]:
-    """The ids that an order or a colocation names, its own included; also those in its resource sets."""
-    return {one.get(name) for one in constraint.walk() for name in ("first", "then", "rsc", "with-rsc", "id")}
+    """Return the ids in an ordering or colocation, including its own and those in resource sets."""
+    return {element.get(name) for element in constraint.walk() for name in ("first", "then", "rsc", "with-rsc", "id")}
 
 
 def _iter_meta_pairs(element: Element) -> Iterator[Element]:
-    for sets in element.all("meta_attributes"):
-        yield from sets.all("nvpair")
+    for block in element.all("meta_attributes"):
+        yield from block.all("nvpair")
 
 
 def _read_capacity(cib: Cib, node: Node, name: str) -> int:
-    """The node's configured capacity of this name."""
+    """Return a node's configured capacity for a utilization attribute."""
     for element in cib.nodes.all("node"):
         if element.id == node.id:
-            for sets in element.all("utilization"):
-                for pair in sets.all("nvpair"):
+            for block in element.all("utilization"):
+                for pair in block.all("nvpair"):
                     if pair.get("name") == name and (pair.get("value") or "").isdecimal():
                         return int(pair.get("value") or "0")
     return 0

@@ -1,4 +1,4 @@
-"""A single change: its description, its command lines, and its effect on a CIB."""
+"""The individual changes of a remedy, each with a description, command lines and a CIB edit."""
 
 from __future__ import annotations
 
@@ -333,23 +333,23 @@ UNSAFE_PROPERTIES = {
 
 
 def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
-    """The last part of the message's name for what the changes give up (``risk.<key>``); "" for nothing."""
-    for each in changes:
-        if each.key == "property" and UNSAFE_PROPERTIES.get(each.fields["name"]) == each.fields["value"]:
+    """Return "protection" if the changes disable a safeguard, otherwise "". The message is ``risk.<key>``."""
+    for change in changes:
+        if change.key == "property" and UNSAFE_PROPERTIES.get(change.fields["name"]) == change.fields["value"]:
             return "protection"
-        if each.key == "drop":
-            found = next((one for one in cib.constraints.children if one.id == each.fields["id"]), None)
-            if found is not None and _is_protective(found):
+        if change.key == "drop":
+            constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
+            if constraint is not None and _is_protective(constraint):
                 return "protection"
     return ""
 
 
 def _is_protective(constraint: Element) -> bool:
-    """Whether a constraint protects data or a service: a mandatory one, or a ban that depends on a rule."""
+    """Return whether a constraint is mandatory, concerns promotion, or depends on a custom attribute."""
     if constraint.tag == "rsc_location":
-        looked_at = {each.get("attribute") for each in constraint.walk() if each.tag == "expression"}
-        promoted = {"promoted", "master"} & {(each.get("role") or "").lower() for each in constraint.walk()}
-        return bool(promoted or looked_at - BUILT_IN_ATTRIBUTES)
+        attributes = {element.get("attribute") for element in constraint.walk() if element.tag == "expression"}
+        promoted = {"promoted", "master"} & {(element.get("role") or "").lower() for element in constraint.walk()}
+        return bool(promoted or attributes - BUILT_IN_ATTRIBUTES)
     if constraint.tag == "rsc_colocation":
         return abs(parse_score(constraint.get("score"))) >= INFINITY
     return constraint.tag in ("rsc_order", "rsc_ticket")

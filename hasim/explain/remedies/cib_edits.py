@@ -1,4 +1,4 @@
-"""Functions that change the configuration or the status in a CIB, as the tools' commands would."""
+"""Pure functions that edit a CIB's configuration or status the way the tools would."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ _NODE_SPECIFIC_PREFIXES = ("shutdown", "standby", "maintenance", "terminate", *F
 
 
 def remove_element(cib: Cib, id: str) -> Cib:
-    """Remove the element with this id from the configuration; the same CIB is returned if there is none."""
-    found = cib.by_id(id)
-    return cib if found is None else cib.edit(found, None)
+    """Remove an element by id; return the same CIB if it does not exist."""
+    element = cib.by_id(id)
+    return cib if element is None else cib.edit(element, None)
 
 
 def put_constraint(cib: Cib, constraint: Element) -> Cib:
@@ -27,35 +27,39 @@ def put_constraint(cib: Cib, constraint: Element) -> Cib:
 
 
 def build_location(id: str, resource: str, node: str, score: str) -> Element:
-    """A location constraint with a node and a score."""
+    """Build a location constraint."""
     return Element("rsc_location", {"id": id, "rsc": resource, "node": node, "score": score})
 
 
 def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
-    """Set a name-value pair in the holder's sets with this tag: where it is, else in the first set or a new one."""
-    sets = [each for each in holder.all(tag) if each.first("rule") is None and not each.get("id-ref")]
-    for each in sets:
-        for pair in each.all("nvpair"):
+    """Set a value in the holder's attribute sets with this tag, creating the pair or set if necessary."""
+    blocks = [block for block in holder.all(tag) if block.first("rule") is None and not block.get("id-ref")]
+    for block in blocks:
+        for pair in block.all("nvpair"):
             if pair.get("name") == name:
                 return cib.edit(pair, pair.with_attributes({"value": value}))
-    set_id = sets[0].id if sets else find_free_id(cib, set_id)
+    set_id = blocks[0].id if blocks else find_free_id(cib, set_id)
     pair = Element("nvpair", {"id": find_free_id(cib, f"{set_id}-{name}"), "name": name, "value": value})
-    if sets:
-        return cib.edit(sets[0], sets[0].with_child(pair))
+    if blocks:
+        return cib.edit(blocks[0], blocks[0].with_child(pair))
     return cib.edit(holder, holder.with_child(Element(tag, {"id": set_id}, (pair,))))
 
 
 def find_free_id(cib: Cib, id: str) -> str:
-    """An id that is not in use: the given one, if necessary with a number."""
-    return next(each for each in chain((id,), (f"{id}-{number}" for number in count(1))) if cib.by_id(each) is None)
+    """Return `id`, with a numeric suffix if it is in use."""
+    return next(
+        candidate
+        for candidate in chain((id,), (f"{id}-{number}" for number in count(1)))
+        if cib.by_id(candidate) is None
+    )
 
 
 def set_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> Cib:
     """Set a resource's meta-attribute."""
-    found = cib.by_id(resource)
-    if found is None:
+    element = cib.by_id(resource)
+    if element is None:
         return cib
-    return set_nvpair(cib, found, "meta_attributes", name, value, f"{resource}-meta_attributes")
+    return set_nvpair(cib, element, "meta_attributes", name, value, f"{resource}-meta_attributes")
 
 
 def set_property(cib: Cib, name: str, value: str) -> Cib:
@@ -66,40 +70,42 @@ def set_property(cib: Cib, name: str, value: str) -> Cib:
 
 
 def _select_nodes(parent: Element, tag: str, name: str) -> Iterator[Element]:
-    yield from (each for each in parent.all(tag) if (each.get("uname") or each.id) == name)
+    yield from (element for element in parent.all(tag) if (element.get("uname") or element.id) == name)
 
 
 def set_node_attribute(cib: Cib, node: str, name: str, value: str, tag: str = "instance_attributes") -> Cib:
-    """Set a node's permanent attribute or, by `tag`, its capacity."""
-    for found in _select_nodes(cib.nodes, "node", node):
-        return set_nvpair(cib, found, tag, name, value, f"nodes-{found.id}")
+    """Set a node's permanent attribute or, with the tag ``utilization``, its capacity."""
+    for element in _select_nodes(cib.nodes, "node", node):
+        return set_nvpair(cib, element, tag, name, value, f"nodes-{element.id}")
     return cib
 
 
 def remove_node_attribute(cib: Cib, node: str, name: str) -> Cib:
-    """Remove a node's attribute, whether it is permanent or transient."""
+    """Remove a node attribute, permanent or transient."""
 
-    def drop(sets: Element) -> Element:
-        return sets.with_children(each for each in sets.children if each.get("name") != name)
+    def drop(block: Element) -> Element:
+        return block.with_children(child for child in block.children if child.get("name") != name)
 
-    for found in _select_nodes(cib.nodes, "node", node):
-        cib = cib.edit(found, _map_descendants(found, "instance_attributes", drop))
+    for element in _select_nodes(cib.nodes, "node", node):
+        cib = cib.edit(element, _map_descendants(element, "instance_attributes", drop))
     for state in _select_nodes(cib.status, "node_state", node):
         cib = cib.edit(state, _map_descendants(state, "instance_attributes", drop))
     return cib
 
 
 def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -> Cib:
-    """Replace a node's attribute everywhere by one value, transient if the node has a state; None removes it."""
+    """Replace all values of a node attribute, preferring a transient one. None removes it."""
     cib = remove_node_attribute(cib, node, name)
     if value is None:
         return cib
     for state in _select_nodes(cib.status, "node_state", node):
         block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
-        sets = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
-        pair = Element("nvpair", {"id": f"{sets.id}-{name}", "name": name, "value": value})
-        block = block.with_children([sets.with_child(pair), *(each for each in block.children if each.id != sets.id)])
-        kept = [each for each in state.children if each.tag != block.tag]
+        attributes = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
+        pair = Element("nvpair", {"id": f"{attributes.id}-{name}", "name": name, "value": value})
+        block = block.with_children(
+            [attributes.with_child(pair), *(child for child in block.children if child.id != attributes.id)]
+        )
+        kept = [child for child in state.children if child.tag != block.tag]
         return cib.edit(state, state.with_children([block, *kept]))
     if next(_select_nodes(cib.nodes, "node", node), None) is None:  # a guest node without a state
         guest = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
@@ -108,99 +114,112 @@ def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -
 
 
 def add_fence_device(cib: Cib, id: str, agent: str) -> Cib:
-    """Add a fence device that the cluster may use."""
+    """Add a fence device without parameters."""
     device = Element("primitive", {"id": id, "class": "stonith", "type": agent})
     return cib.with_section(cib.resources.with_child(device))
 
 
-def _map_descendants(element: Element, tag: str, change: Callable[[Element], Element]) -> Element:
-    """Apply `change` to every element with this tag inside an element, or to the element itself."""
+def _map_descendants(element: Element, tag: str, transform: Callable[[Element], Element]) -> Element:
+    """Apply `transform` to the outermost elements with this tag, which may be the element itself."""
     if element.tag == tag:
-        return change(element)
-    return element.with_children(_map_descendants(each, tag, change) for each in element.children)
+        return transform(element)
+    return element.with_children(_map_descendants(child, tag, transform) for child in element.children)
 
 
 def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iterable[Element]) -> Cib:
-    """Delete the failures of resources on a node; `active` maps their names in the status to whether they are running.
+    """Clear failures on a node. `active` maps resource names in the status to whether they are running.
 
-    A running resource keeps the rest of its history, since a probe would find it running; the history of any other is
+    A running resource keeps the rest of its history, as a probe would find it running. Other histories are
     deleted.
     """
-    gone = {(each.get("operation_key"), each.get("call-id")) for each in failed}
+    failed_calls = {(child.get("operation_key"), child.get("call-id")) for child in failed}
     names = "|".join(map(re.escape, active))
     counts = re.compile(rf"(?:{'|'.join(FAILURE_PREFIXES)})(?:{names})(?::\d+)?(?:#.+)?")
 
-    def forget(sets: Element) -> Element:
-        return sets.with_children(each for each in sets.children if not counts.fullmatch(each.get("name") or ""))
+    def clear_counts(block: Element) -> Element:
+        return block.with_children(child for child in block.children if not counts.fullmatch(child.get("name") or ""))
 
-    def tidy(histories: Element) -> Element:
+    def clear_histories(histories: Element) -> Element:
         kept = []
-        for each in histories.children:
-            left = [entry for entry in each.children if (entry.get("operation_key"), entry.get("call-id")) not in gone]
-            if each.id not in active or len(left) == len(each.children):
-                kept.append(each)
-            elif active[each.id]:
-                kept.append(each.with_children(left or [_build_probe_entry(each.children[0], each.id)]))
+        for child in histories.children:
+            remaining = [
+                entry
+                for entry in child.children
+                if (entry.get("operation_key"), entry.get("call-id")) not in failed_calls
+            ]
+            if child.id not in active or len(remaining) == len(child.children):
+                kept.append(child)
+            elif active[child.id]:
+                kept.append(child.with_children(remaining or [_build_probe_entry(child.children[0], child.id)]))
         return histories.with_children(kept)
 
     for state in _select_nodes(cib.status, "node_state", node):
         cib = cib.edit(
-            state, _map_descendants(_map_descendants(state, "instance_attributes", forget), "lrm_resources", tidy)
+            state,
+            _map_descendants(
+                _map_descendants(state, "instance_attributes", clear_counts), "lrm_resources", clear_histories
+            ),
         )
     return cib
 
 
 def remove_history(cib: Cib, node: str, names: Collection[str]) -> Cib:
-    """Delete all that the status of a node knows of these resources, as if they had never run there."""
+    """Delete the operation histories of these resources on a node."""
 
-    def forget(histories: Element) -> Element:
-        return histories.with_children(each for each in histories.children if each.id not in names)
+    def remove(histories: Element) -> Element:
+        return histories.with_children(child for child in histories.children if child.id not in names)
 
     for state in _select_nodes(cib.status, "node_state", node):
-        cib = cib.edit(state, _map_descendants(state, "lrm_resources", forget))
+        cib = cib.edit(state, _map_descendants(state, "lrm_resources", remove))
     return cib
 
 
 def _build_probe_entry(entry: Element, resource: str) -> Element:
-    """The entry that a probe of a running resource leaves in its history, made from another entry."""
+    """Convert a history entry into the result of a probe that found the resource running."""
     run, _, identity = (entry.get("transition-key") or "0:0:0:0").rpartition(":")
     key = f"{run.rpartition(':')[0]}:7:{identity}"
-    look = {"operation": "monitor", "operation_key": f"{resource}_monitor_0", "interval": "0"}
+    probe = {"operation": "monitor", "operation_key": f"{resource}_monitor_0", "interval": "0"}
     result = {"rc-code": "0", "op-status": "0", "exit-reason": None, "transition-key": key}
-    return entry.with_attributes({**look, **result, "id": f"{resource}_last_0", "transition-magic": f"0:0;{key}"})
+    return entry.with_attributes({**probe, **result, "id": f"{resource}_last_0", "transition-magic": f"0:0;{key}"})
 
 
 def add_expected_attributes(cib: Cib, node: str) -> Cib:
-    """Add the attributes that agents running everywhere will set once the node may run resources again.
+    """Add the transient attributes that cloned agents will set once the node can run resources.
 
-    These are the attributes that are equal on all other members, unless the node has its own; if no member has any,
-    those that ``ping`` sets when all its hosts answer.
+    These are the values shared by all other members or, failing that, those that ``ping`` sets when all hosts
+    answer.
     """
     for state in _select_nodes(cib.status, "node_state", node):
-        sets = [each for block in state.all("transient_attributes") for each in block.all("instance_attributes")]
-        own = {pair.get("name") for each in sets for pair in each.children}
-        said = {name: value for name, value in _predict_attributes(cib, node).items() if name not in own}
-        if sets and said:
-            return cib.edit(sets[0], sets[0].with_children([*sets[0].children, *_build_nvpairs(state.id, said)]))
+        blocks = [
+            attributes for block in state.all("transient_attributes") for attributes in block.all("instance_attributes")
+        ]
+        existing = {pair.get("name") for attributes in blocks for pair in attributes.children}
+        expected = {name: value for name, value in _predict_attributes(cib, node).items() if name not in existing}
+        if blocks and expected:
+            return cib.edit(
+                blocks[0], blocks[0].with_children([*blocks[0].children, *_build_nvpairs(state.id, expected)])
+            )
     return cib
 
 
 def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
-    others = _list_online_peers(cib, node)
-    told = {name for state in others for name in _read_transient_attributes(state)}
-    return {name: value for name, value in _predict_ping_attributes(cib) if name not in told} | _find_common_attributes(
-        others
-    )
+    peers = _list_online_peers(cib, node)
+    reported = {name for state in peers for name in _read_transient_attributes(state)}
+    return {
+        name: value for name, value in _predict_ping_attributes(cib) if name not in reported
+    } | _find_common_attributes(peers)
 
 
 def _predict_ping_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
-    """The attributes that resources with the agent ``ping`` set when all their hosts answer."""
+    """Yield the attributes that ping resources set when all their hosts answer."""
     for primitive in cib.resources.walk():
         if primitive.tag == "primitive" and primitive.get("type") in PING_AGENTS:
-            given = {pair.get("name"): pair.get("value") or "" for pair in primitive.walk() if pair.tag == "nvpair"}
-            each, hosts = given.get("multiplier", "1"), given.get("host_list", "").split()
-            if each.isdecimal():
-                yield given.get("name", "pingd"), str(int(each) * len(hosts))
+            parameters = {
+                pair.get("name"): pair.get("value") or "" for pair in primitive.walk() if pair.tag == "nvpair"
+            }
+            multiplier, hosts = parameters.get("multiplier", "1"), parameters.get("host_list", "").split()
+            if multiplier.isdecimal():
+                yield parameters.get("name", "pingd"), str(int(multiplier) * len(hosts))
 
 
 PING_AGENTS = ("ping", "pingd")
@@ -208,7 +227,7 @@ PING_AGENTS = ("ping", "pingd")
 
 
 def _list_online_peers(cib: Cib, node: str) -> list[Element]:
-    return [each for each in cib.status.all("node_state") if each.get("uname") != node and _is_online(each)]
+    return [state for state in cib.status.all("node_state") if state.get("uname") != node and _is_online(state)]
 
 
 def _build_nvpairs(node_id: str, values: Mapping[str, str]) -> tuple[Element, ...]:
@@ -219,39 +238,36 @@ def _build_nvpairs(node_id: str, values: Mapping[str, str]) -> tuple[Element, ..
 
 
 def mark_online(cib: Cib, node: str) -> Cib:
-    """Set a node's state to that of a node that has just started and joined: nothing runs there.
-
-    Its attributes are those that all other members have in common, as in `add_expected_attributes`.
-    """
-    others = _list_online_peers(cib, node)
-    said = _predict_attributes(cib, node)
+    """Give a node the status of a newly joined member, with the attributes that its agents will set."""
+    peers = _list_online_peers(cib, node)
+    expected = _predict_attributes(cib, node)
     configured = next(_select_nodes(cib.nodes, "node", node), None)
     id_ = configured.id if configured is not None else node
-    pairs = _build_nvpairs(id_, said)
-    sets = (Element("instance_attributes", {"id": f"status-{id_}"}, pairs),) if pairs else ()
+    pairs = _build_nvpairs(id_, expected)
+    blocks = (Element("instance_attributes", {"id": f"status-{id_}"}, pairs),) if pairs else ()
     state = Element(
         "node_state",
         {"id": id_, "uname": node, **_UP},
         (
-            Element("transient_attributes", {"id": id_}, sets),
+            Element("transient_attributes", {"id": id_}, blocks),
             Element("lrm", {"id": id_}, (Element("lrm_resources"),)),
         ),
     )
-    kept = [each for each in cib.status.children if each.tag != "node_state" or each.get("uname") != node]
-    members = len(others) + 1
-    known = len([each for each in cib.nodes.all("node") if each.get("type") in (None, "member")])
-    quorum = {"have-quorum": "1"} if 2 * members > known else {}
+    kept = [child for child in cib.status.children if child.tag != "node_state" or child.get("uname") != node]
+    members = len(peers) + 1
+    node_count = len([node for node in cib.nodes.all("node") if node.get("type") in (None, "member")])
+    quorum = {"have-quorum": "1"} if 2 * members > node_count else {}
     return cib.with_section(cib.status.with_children([*kept, state])).with_root_attributes(quorum)
 
 
 def mark_fenced(cib: Cib, node: str) -> Cib:
-    """Set a node's state to that after its fencing: it is off, and nothing runs there."""
+    """Give a node the status that it has after fencing."""
     configured = next(_select_nodes(cib.nodes, "node", node), None)
     id_ = configured.id if configured is not None else node
-    gone = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
-    kept = [each for each in cib.status.children if each.tag != "node_state" or each.get("uname") != node]
+    offline = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
+    kept = [child for child in cib.status.children if child.tag != "node_state" or child.get("uname") != node]
     return cib.with_section(
-        cib.status.with_children([*kept, Element("node_state", {"id": id_, "uname": node, **gone})])
+        cib.status.with_children([*kept, Element("node_state", {"id": id_, "uname": node, **offline})])
     )
 
 
@@ -263,45 +279,42 @@ def _read_transient_attributes(state: Element) -> dict[str, str]:
     return {
         pair.get("name") or "": pair.get("value") or ""
         for block in state.all("transient_attributes")
-        for sets in block.all("instance_attributes")
-        for pair in sets.all("nvpair")
+        for attributes in block.all("instance_attributes")
+        for pair in attributes.all("nvpair")
     }
 
 
 def _find_common_attributes(states: list[Element]) -> dict[str, str]:
-    found = [_read_transient_attributes(state) for state in states]
-    first = found[0] if found else {}
+    attributes = [_read_transient_attributes(state) for state in states]
+    first = attributes[0] if attributes else {}
     return {
         name: value
         for name, value in first.items()
-        if not name.startswith(_NODE_SPECIFIC_PREFIXES) and all(each.get(name) == value for each in found)
+        if not name.startswith(_NODE_SPECIFIC_PREFIXES) and all(values.get(name) == value for values in attributes)
     }
 
 
 def grant_ticket(cib: Cib, ticket: str) -> Cib:
     """Grant a ticket to this site."""
     tickets = cib.status.first("tickets") or Element("tickets")
-    others = [each for each in tickets.children if each.id != ticket]
+    others = [child for child in tickets.children if child.id != ticket]
     granted = Element("ticket_state", {"id": ticket, "granted": "true", "standby": "false"})
     changed = tickets.with_children([*others, granted])
-    kept = [each for each in cib.status.children if each.tag != "tickets"]
+    kept = [child for child in cib.status.children if child.tag != "tickets"]
     return cib.with_section(cib.status.with_children([*kept, changed]))
 
 
 def remove_idle_histories(cib: Cib) -> Cib:
-    """Remove the histories of resources, except clones, that only have a probe which did not find them running.
+    """Remove the histories of uncloned resources that only have a negative probe, which does not affect placement."""
+    cloned = {element.id for top in cib.resources.all("clone", "master", "bundle") for element in top.walk()}
 
-    They only save the cluster another probe, and have no influence on where the resources run.
-    """
-    cloned = {each.id for top in cib.resources.all("clone", "master", "bundle") for each in top.walk()}
-
-    def busy(history: Element) -> bool:
+    def is_needed(history: Element) -> bool:
         entries = history.all("lrm_rsc_op")
         first = entries[0] if len(entries) == 1 else None
         idle = first is not None and first.get("operation") == "monitor" and first.get("rc-code") == "7"
         return not idle or history.id.partition(":")[0] in cloned or cib.by_id(history.id) is None
 
-    def tidy(histories: Element) -> Element:
-        return histories.with_children(each for each in histories.children if busy(each))
+    def prune(histories: Element) -> Element:
+        return histories.with_children(child for child in histories.children if is_needed(child))
 
-    return cib.with_section(_map_descendants(cib.status, "lrm_resources", tidy))
+    return cib.with_section(_map_descendants(cib.status, "lrm_resources", prune))

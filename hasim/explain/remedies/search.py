@@ -1,9 +1,7 @@
-"""Searches for the smallest sets of changes that bring a resource to a node.
+"""Breadth-first search for the smallest sets of changes that place a resource on a node.
 
-The search first tries all single changes and then, if none is sufficient, pairs and triples. The next candidates come
-from the causes that are left after the changes so far. A trial assigns the resources on the changed CIB. If the
-resource is assigned to the node, the scheduler makes a full decision with all actions, to be sure that the resource can
-also start there. The number of trials depends on the size of the cluster, never on time.
+Each trial applies one more change and runs only the assignment phase. If the resource lands on the node, a full
+scheduler run confirms that it can start there. The number of trials depends on the cluster size, never on time.
 """
 
 from __future__ import annotations
@@ -29,7 +27,7 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
 MAX_CHANGES = 3
-"""The maximum number of changes in an offer."""
+"""The maximum number of changes in a remedy."""
 MAX_RESULTS = 6
 _WORK_LIMIT = 40_000
 """The limit for the work of a search: trials times nodes times primitives."""
@@ -41,7 +39,21 @@ _SCHEDULE_COST, _SCHEDULE_COST_LARGE, _LARGE_SIZE = 4, 8, 2_000
 
 @dataclass(frozen=True, slots=True)
 class RemedySearchResult:
-    """The result: the offers, the smallest first; `already` means no change is needed, `cut` an incomplete search."""
+    """The result of `find_remedies`.
+
+    Attributes
+    ----------
+    resource, node : str
+        The requested placement.
+    remedies : tuple of Remedy
+        At most six, most advisable first.
+    is_satisfied : bool
+        Whether the resource is or will be on the node without any change.
+    is_truncated : bool
+        Whether the search stopped at its limit of trials.
+    trial_count : int
+        Number of change sets that were tried.
+    """
 
     resource: str
     node: str
@@ -51,25 +63,63 @@ class RemedySearchResult:
     trial_count: int = 0
 
     def format_notes(self, lang: str = "en") -> list[str]:
-        """Remarks about the result besides the offers, as sentences."""
+        """Describe a search that was unnecessary, unsuccessful or truncated.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+
+        Returns
+        -------
+        list of str
+            Sentences; empty after a complete and successful search.
+        """
         names = {"resource": self.resource, "node": self.node, "count": self.trial_count, "most": MAX_CHANGES}
         if self.is_satisfied:
             return [translate("whatif.already", lang, **names)]
-        found = [] if self.remedies else [translate("whatif.nothing", lang, **names)]
-        return found + ([translate("whatif.cut", lang, **names)] if self.is_truncated else [])
+        notes = [] if self.remedies else [translate("whatif.nothing", lang, **names)]
+        return notes + ([translate("whatif.cut", lang, **names)] if self.is_truncated else [])
 
 
 def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> RemedySearchResult:
-    """Find what would bring the primitive `resource`, or any instance of it, to `node`.
+    """Find the smallest sets of up to three changes that place a primitive on a node.
 
-    `now` is in epoch seconds. Raises KeyError if the configuration has no such primitive or node.
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Id of a primitive. For a cloned primitive, any instance counts.
+    node : str
+        Destination node.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    RemedySearchResult
+
+    Raises
+    ------
+    KeyError
+        If the primitive or node does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> find_remedies(session.cib(), int(session.timestamp()), "vip", "node2").remedies[0].pcs
+    ('pcs resource ban web node1',)
     """
     return _RemedySearch(WhatIfScheduler(cib, now, zone), resource, node).run()
 
 
 @dataclass(slots=True)
 class _TrialState:
-    """A CIB after some changes, without parts that do not matter for a trial, and the resulting assignment."""
+    """A set of changes, the edited CIB without idle histories, and its assignment."""
 
     lean: Cib
     cluster: WorkingSet
@@ -106,51 +156,51 @@ class _RemedySearch:
         frontier = [self._start]
         for _ in range(MAX_CHANGES):
             frontier = self._expand(frontier, seen)
-            if any(not offer.risk for offer in self._remedies) or self._trials_left <= 0:
+            if any(not remedy.risk for remedy in self._remedies) or self._trials_left <= 0:
                 break
-        offers = sorted(self._remedies, key=lambda offer: offer.cost)[:MAX_RESULTS]
+        remedies = sorted(self._remedies, key=lambda remedy: remedy.cost)[:MAX_RESULTS]
         return RemedySearchResult(
             self._resource,
             self._node,
-            tuple(offers),
+            tuple(remedies),
             is_truncated=self._trials_left <= 0,
             trial_count=self._trial_count,
         )
 
     def _expand(self, frontier: Iterable[_TrialState], seen: set[frozenset[RemedyChange]]) -> list[_TrialState]:
-        """Try each state with one more change; return the insufficient ones, the most promising first."""
-        further: list[_TrialState] = []
+        """Extend each state by one change; return those that do not suffice, most promising first."""
+        successors: list[_TrialState] = []
         for state in frontier:
-            for change in sorted(self._iter_candidates(state), key=lambda each: each.rank):
+            for change in sorted(self._iter_candidates(state), key=lambda candidate: candidate.rank):
                 key = state.key | {change}
                 if key in seen or change in state.changes:
                     continue
                 if self._trials_left <= 0:
-                    return further
+                    return successors
                 seen.add(key)
-                tried = self._try_change(state, change)
-                if tried is not None:
-                    further.append(tried)
-        return sorted(further, key=self._rate, reverse=True)
+                successor = self._try_change(state, change)
+                if successor is not None:
+                    successors.append(successor)
+        return sorted(successors, key=self._rate, reverse=True)
 
     def _try_change(self, state: _TrialState, change: RemedyChange) -> _TrialState | None:
-        """The state after one more change; None if it is an offer, has not changed, or has an invalid CIB."""
+        """Apply one more change; return None if it solves the problem, has no effect or is invalid."""
         self._trials_left -= 1
         self._trial_count += 1
         try:
             lean = change.edit(state.lean)
             if lean is state.lean:
                 return None
-            tried = _TrialState(lean, self._place(lean), (*state.changes, change))
+            successor = _TrialState(lean, self._place(lean), (*state.changes, change))
         except EDIT_ERRORS:
             return None
-        if self._is_assigned(tried):
+        if self._is_assigned(successor):
             self._trials_left -= self._schedule_cost
-            self._decide(tried)
-            if self._can_start(tried):
-                self._remedies.append(self._build_remedy(tried))
+            self._decide(successor)
+            if self._can_start(successor):
+                self._remedies.append(self._build_remedy(successor))
                 return None
-        return tried
+        return successor
 
     def _iter_candidates(self, state: _TrialState) -> Iterator[RemedyChange]:
         node = state.cluster.node(self._node)
@@ -158,11 +208,11 @@ class _RemedySearch:
             return
         yield from list_candidates(state.cluster, self._resource, node)
         if state.decision is not None:
-            finder = CandidateGenerator(state.cluster)
+            generator = CandidateGenerator(state.cluster)
             for leaf in list_instances(state.cluster, self._resource):
-                names = [each.id for each in _find_blocking_resources(state.decision, leaf.id)]
-                barred_by = [found for name in names if (found := state.cluster.resource(name)) is not None]
-                yield from finder.suggest_for_orderings(leaf, barred_by)
+                names = [blocker.id for blocker in _find_blocking_resources(state.decision, leaf.id)]
+                blocking = [resource for name in names if (resource := state.cluster.resource(name)) is not None]
+                yield from generator.suggest_for_orderings(leaf, blocking)
 
     def _place(self, cib: Cib) -> WorkingSet:
         cluster = unpack_cluster(cib, self._scheduler.now, explain=True, zone=self._scheduler.zone)
@@ -174,29 +224,34 @@ class _RemedySearch:
         state.decision = self._scheduler.schedule(combine_edits(self._order_changes(state.changes)), explain=True)
 
     def _order_changes(self, changes: Iterable[RemedyChange]) -> tuple[RemedyChange, ...]:
-        """The order in which to make the changes, so that each can take effect before the next.
+        """Order changes so that each can take effect.
 
-        For a running resource, preferences for nodes come last, so that its new node is ready by then. For a stopped
-        one they come first, so that it does not start on another node and stay there.
+        For a running resource, node preferences come last, when the new node is ready. For a stopped resource
+        they come
+        first, so that it does not start elsewhere and stick there.
         """
         running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
-        return tuple(sorted(changes, key=lambda each: running == (each.key in PREFERENCES)))
+        return tuple(sorted(changes, key=lambda change: running == (change.key in PREFERENCES)))
 
     def _is_assigned(self, state: _TrialState) -> bool:
-        """Whether the resource is assigned to the node."""
+        """Return whether the resource is assigned to the node."""
         return any(_is_assigned_to(leaf, self._node) for leaf in list_instances(state.cluster, self._resource))
 
     def _can_start(self, state: _TrialState) -> bool:
-        """Whether the resource, after a full decision, is already on the node or can start there."""
+        """Return whether the full transition keeps or starts the resource on the node."""
         decision = state.decision
         assert decision is not None
         leaves = list_instances(decision.cluster, self._resource)
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
-        done = [each for each in decision.graph.carried_out() if each.primitive is not None and each.node == self._node]
+        actions = [
+            action
+            for action in decision.graph.carried_out()
+            if action.primitive is not None and action.node == self._node
+        ]
         tasks = {
-            each.operation
-            for each in done
-            if each.primitive is not None and {each.primitive.id, each.primitive.long_id} & names
+            action.operation
+            for action in actions
+            if action.primitive is not None and {action.primitive.id, action.primitive.long_id} & names
         }
         if tasks & {"start", "migrate_from"}:
             return True
@@ -205,7 +260,7 @@ class _RemedySearch:
         )
 
     def _rate(self, state: _TrialState) -> tuple[int, int]:
-        """How promising a state is: whether the node is available, and the resource's score there."""
+        """Return a sort key: whether the node is available, then the resource's score there."""
         node = state.cluster.node(self._node)
         scores = [
             leaf.scores[node].score
@@ -226,17 +281,19 @@ def _is_assigned_to(leaf: Primitive, node: str) -> bool:
 
 
 def _is_staying(leaf: Primitive, node: str) -> bool:
-    return [each.name for each in leaf.active_on] == [node] and not leaf.failed
+    return [node.name for node in leaf.active_on] == [node] and not leaf.failed
 
 
 def _list_starts(decision: Decision, leaf: Resource) -> list[Action]:
-    return [each for each in decision.actions if each.resource is leaf and each.task == "start" and each.required]
+    return [
+        action for action in decision.actions if action.resource is leaf and action.task == "start" and action.required
+    ]
 
 
 def _find_blocking_resources(decision: Decision, leaf: str) -> list[Resource]:
-    """The resources whose actions keep a start from being executed."""
+    """Return the resources whose unrunnable actions block a start."""
     resource = decision.cluster.resource(leaf)
-    found: dict[Resource, None] = {}
+    blocking: dict[Resource, None] = {}
     stack = _list_starts(decision, resource) if resource is not None else []
     seen = set(map(id, stack))
     while stack:
@@ -248,28 +305,28 @@ def _find_blocking_resources(decision: Decision, leaf: str) -> list[Resource]:
             seen.add(id(other))
             stack.append(other)
             if other.resource is not None and other.resource is not resource:
-                found.setdefault(other.resource)
-    return list(found)
+                blocking.setdefault(other.resource)
+    return list(blocking)
 
 
 def _read_placement(cluster: WorkingSet) -> dict[str, tuple[str, ...]]:
-    """The future nodes of every primitive, by name; all instances of an anonymous clone have the same name."""
-    found: dict[str, tuple[str, ...]] = {}
+    """Return the assigned nodes of each primitive. Instances of an anonymous clone share one entry."""
+    placement: dict[str, tuple[str, ...]] = {}
     for leaf in cluster.leaves():
         running = leaf.assigned is not None and leaf.next_role is not Role.STOPPED
         nodes = (leaf.assigned.name,) if running and leaf.assigned is not None else ()
-        found[leaf.name] = tuple(sorted({*found.get(leaf.name, ()), *nodes}))
-    return found
+        placement[leaf.name] = tuple(sorted({*placement.get(leaf.name, ()), *nodes}))
+    return placement
 
 
 def find_side_effects(
-    before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], own: set[str]
+    before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], ignored: set[str]
 ) -> Iterator[SideEffect]:
-    """The other resources whose nodes change; instances that only swap their nodes do not count."""
+    """Yield the moves, starts and stops of other resources, ignoring instances that only swap nodes."""
     for name in [*before, *(name for name in after if name not in before)]:
-        if name not in own:
+        if name not in ignored:
             old, new = before.get(name, ()), after.get(name, ())
-            left = [node for node in old if node not in new]
-            come = [node for node in new if node not in old]
-            for leaves, arrives in zip_longest(left, come):
-                yield SideEffect(name, leaves, arrives)
+            sources = [node for node in old if node not in new]
+            destinations = [node for node in new if node not in old]
+            for source, destination in zip_longest(sources, destinations):
+                yield SideEffect(name, source, destination)

@@ -1,4 +1,4 @@
-"""Parser for Apache's configuration: included files, sections, and Apache's own error messages."""
+"""Parser for the Apache configuration, with Apache's error messages, and its access rules."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _TRANSPARENT = frozenset({"ifmodule", "ifdefine", "ifversion"})
 
 
 class ApacheConfigError(Exception):
-    """The server does not start with this configuration; ``str()`` is its error message without the final newline."""
+    """An invalid configuration. The message is Apache's, without the final newline."""
 
 
 @dataclass(slots=True)
@@ -49,17 +49,17 @@ class ApacheConfig:
 
     @property
     def workers(self) -> int:
-        """How many worker processes the parent starts."""
+        """The number of worker processes."""
         return self.start_servers or (5 if "mpm_prefork" in self.modules else 3)
 
     def resolve_path(self, path: str) -> str:
-        """A path from the configuration as an absolute path; relative ones start at the server root."""
+        """Resolve a path relative to the server root."""
         return normalize_path(path, self.server_root)
 
 
 @dataclass(slots=True)
 class _SourcePosition:
-    """The current position of the parser, for error messages."""
+    """A file and line for error messages."""
 
     path: str
     line: int = 0
@@ -69,11 +69,8 @@ class _SourcePosition:
 
 
 def parse(files: FileSystem, path: str, extra: Sequence[str] = (), defines: Sequence[str] = ()) -> ApacheConfig:
-    """Read a configuration; raises ConfigError.
-
-    ``extra`` are directives given with ``-c``, ``defines`` names given with ``-D``.
-    """
-    reader = _Reader(files, frozenset(defines))
+    """Parse a configuration with extra directives (``-c``) and defines (``-D``). Raises ApacheConfigError."""
+    reader = _ConfigParser(files, frozenset(defines))
     if not files.is_file(path):
         raise ApacheConfigError(f"httpd: Could not open configuration file {path}: No such file or directory")
     reader.read(path)
@@ -84,7 +81,7 @@ def parse(files: FileSystem, path: str, extra: Sequence[str] = (), defines: Sequ
     return reader.configuration
 
 
-class _Reader:
+class _ConfigParser:
     def __init__(self, files: FileSystem, defines: frozenset[str]) -> None:
         self.files = files
         self.defines = defines
@@ -94,41 +91,41 @@ class _Reader:
         self.depth = 0
 
     def read(self, path: str) -> None:
-        """Read one file. A section must end in the file in which it begins."""
+        """Parse one file, which must close all sections that it opens."""
         self.depth += 1
         if self.depth > 20:
             raise ApacheConfigError(f"AH00526: Syntax error: Include nests too deeply at {path}")
         stack: list[tuple[str, ApacheSection | None, bool]] = []
-        place = _SourcePosition(path)
-        for place.line, line in _lines(self.files.read(path)):
+        position = _SourcePosition(path)
+        for position.line, line in _iter_lines(self.files.read(path)):
             if line.startswith("</"):
-                self._close(line, stack, place)
+                self._close(line, stack, position)
             elif line.startswith("<"):
-                self._open(line, stack, place)
+                self._open(line, stack, position)
             elif all(active for _, _, active in stack):
-                self.directive(line, place, [section for _, section, _ in stack if section])
+                self.directive(line, position, [section for _, section, _ in stack if section])
         if stack:
-            raise place.error(f"<{stack[-1][0]}> was not closed.")
+            raise position.error(f"<{stack[-1][0]}> was not closed.")
         self.depth -= 1
 
-    def _close(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], place: _SourcePosition) -> None:
+    def _close(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], position: _SourcePosition) -> None:
         name = line[2:].rstrip("> \t")
         if not stack:
-            raise place.error(f"</{name}> without matching <{name}> section")
+            raise position.error(f"</{name}> without matching <{name}> section")
         if stack[-1][0].lower() != name.lower():
-            raise place.error(f"Expected </{stack[-1][0]}> but saw </{name}>")
+            raise position.error(f"Expected </{stack[-1][0]}> but saw </{name}>")
         stack.pop()
 
-    def _open(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], place: _SourcePosition) -> None:
-        name, *arguments = _words(line[1:].removesuffix(">"))
+    def _open(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], position: _SourcePosition) -> None:
+        name, *arguments = _split_words(line[1:].removesuffix(">"))
         kind = name.lower()
         if kind not in SECTIONS:
-            raise place.error(
+            raise position.error(
                 f"Invalid command '<{name}', perhaps misspelled or defined by a module not included in the server"
                 " configuration"
             )
         if not line.endswith(">"):
-            raise place.error(f"<{name}> directive missing closing '>'")
+            raise position.error(f"<{name}> directive missing closing '>'")
         if kind in _TRANSPARENT:
             stack.append((name, None, self._condition(kind, arguments)))
             return
@@ -142,41 +139,41 @@ class _Reader:
             return True
         negated, name = arguments[0].startswith("!"), arguments[0].lstrip("!")
         module = name.removesuffix("_module").removeprefix("mod_").removesuffix(".c")
-        held = module in self.configuration.modules if kind == "ifmodule" else name in self.defines
-        return held != negated
+        is_true = module in self.configuration.modules if kind == "ifmodule" else name in self.defines
+        return is_true != negated
 
-    def directive(self, line: str, place: _SourcePosition, sections: list[ApacheSection]) -> None:
-        """Read one directive; ``sections`` are those that surround it, the innermost last."""
-        name, *arguments = _words(line)
+    def directive(self, line: str, position: _SourcePosition, sections: list[ApacheSection]) -> None:
+        """Parse a directive inside `sections`, outermost first."""
+        name, *arguments = _split_words(line)
         key = name.lower()
-        self._check(name, key, arguments, place, sections)
+        self._check(name, key, arguments, position, sections)
         if key in ("include", "includeoptional"):
-            for path in self._included(arguments[0], place, key == "includeoptional"):
+            for path in self._included(arguments[0], position, key == "includeoptional"):
                 self.read(path)
         elif sections:
-            _into_section(sections[-1], key, arguments)
+            _apply_to_section(sections[-1], key, arguments)
         else:
-            self._apply(key, arguments, place)
+            self._apply(key, arguments, position)
 
     def _check(
-        self, name: str, key: str, arguments: list[str], place: _SourcePosition, sections: list[ApacheSection]
+        self, name: str, key: str, arguments: list[str], position: _SourcePosition, sections: list[ApacheSection]
     ) -> None:
         if key not in self.directives:
-            raise place.error(
+            raise position.error(
                 f"Invalid command '{name}', perhaps misspelled or defined by a module not included in the server"
                 " configuration"
             )
         if not arguments:
-            raise place.error(f"{name} requires at least one argument")
+            raise position.error(f"{name} requires at least one argument")
         if key in _LOCAL_ONLY and not sections:
-            raise place.error(f"{key} not allowed here")
+            raise position.error(f"{key} not allowed here")
         if key == "order" and (len(arguments) != 1 or arguments[0].lower() not in _ORDERS):
-            wanted = "'allow,deny', 'deny,allow', or 'mutual-failure'"
-            raise place.error(f"order takes one argument, {wanted}")
+            choices = "'allow,deny', 'deny,allow', or 'mutual-failure'"
+            raise position.error(f"order takes one argument, {choices}")
         if key in ("allow", "deny") and arguments[0].lower() != "from":
-            raise place.error("allow and deny must be followed by 'from'")
+            raise position.error("allow and deny must be followed by 'from'")
 
-    def _included(self, pattern: str, place: _SourcePosition, optional: bool) -> list[str]:
+    def _included(self, pattern: str, position: _SourcePosition, optional: bool) -> list[str]:
         path = self.configuration.resolve_path(pattern)
         folder, _, last = path.rpartition("/")
         if "*" in last or "?" in last:
@@ -190,9 +187,9 @@ class _Reader:
             return [path]
         if optional:
             return []
-        raise place.error(f"Could not open configuration file {path}: No such file or directory")
+        raise position.error(f"Could not open configuration file {path}: No such file or directory")
 
-    def _apply(self, key: str, arguments: list[str], place: _SourcePosition) -> None:
+    def _apply(self, key: str, arguments: list[str], position: _SourcePosition) -> None:
         configuration, first = self.configuration, arguments[0]
         if key == "serverroot":
             configuration.server_root = first
@@ -207,7 +204,7 @@ class _Reader:
             configuration.modules.add(module)
             self.directives.update(MODULES.get(module, ()))
         elif key == "listen":
-            configuration.listen.append(_listen(first, place))
+            configuration.listen.append(_parse_listen(first, position))
         elif key == "servername":
             configuration.server_name = first
         elif key == "user":
@@ -218,14 +215,14 @@ class _Reader:
             configuration.index = tuple(arguments)
 
 
-def _listen(text: str, place: _SourcePosition) -> tuple[str, int]:
+def _parse_listen(text: str, position: _SourcePosition) -> tuple[str, int]:
     address, _, port = text.rpartition(":")
     if not port.isdigit() or not 1 <= int(port) <= 65535:
-        raise place.error("Port must be specified")
+        raise position.error("Port must be specified")
     return ("" if address in ("*", "0.0.0.0") else address), int(port)
 
 
-def _into_section(section: ApacheSection, key: str, arguments: list[str]) -> None:
+def _apply_to_section(section: ApacheSection, key: str, arguments: list[str]) -> None:
     if key == "sethandler":
         section.handler = arguments[0]
     elif key == "order":
@@ -236,63 +233,63 @@ def _into_section(section: ApacheSection, key: str, arguments: list[str]) -> Non
         section.rules.append((key, " ".join(arguments).lower()))
 
 
-def _lines(text: str) -> Iterator[tuple[int, str]]:
-    """The lines with their numbers, without comments and empty ones. A backslash at the end joins the next line."""
-    held = ""
+def _iter_lines(text: str) -> Iterator[tuple[int, str]]:
+    """Yield numbered logical lines, skipping comments and joining continuations."""
+    pending = ""
     for number, line in enumerate(text.splitlines(), 1):
-        held += line.strip()
-        if held.endswith("\\"):
-            held = held[:-1]
+        pending += line.strip()
+        if pending.endswith("\\"):
+            pending = pending[:-1]
             continue
-        if held and not held.startswith("#"):
-            yield number, held
-        held = ""
+        if pending and not pending.startswith("#"):
+            yield number, pending
+        pending = ""
 
 
 @lru_cache(1000)
-def _words(line: str) -> tuple[str, ...]:
-    """The words of a directive; quotes keep words together."""
-    found = re.findall(r"\"((?:[^\"\\]|\\.)*)\"|'((?:[^'\\]|\\.)*)'|(\S+)", line)
-    return tuple((double or single).replace('\\"', '"') or bare for double, single, bare in found)
+def _split_words(line: str) -> tuple[str, ...]:
+    """Split a directive into words, honoring quotes."""
+    matches = re.findall(r"\"((?:[^\"\\]|\\.)*)\"|'((?:[^'\\]|\\.)*)'|(\S+)", line)
+    return tuple((double or single).replace('\\"', '"') or bare for double, single, bare in matches)
 
 
 def is_allowed(sections: Sequence[ApacheSection], source: str) -> bool:
-    """Whether a client with the address ``source`` may read what is in all of these sections."""
-    verdict = True
+    """Return whether all sections grant access to a client address."""
+    is_granted = True
     for section in sections:
         requires = [value for kind, value in section.rules if kind == "require"]
         if requires:
-            verdict = any(_required(value, source) for value in requires)
-    return verdict and all(_compatible(section, source) for section in sections if section.order)
+            is_granted = any(_meets_requirement(value, source) for value in requires)
+    return is_granted and all(_passes_access_compat(section, source) for section in sections if section.order)
 
 
-def _required(value: str, source: str) -> bool:
+def _meets_requirement(value: str, source: str) -> bool:
     kind, _, rest = value.partition(" ")
     if kind == "not":
-        return not _required(rest, source)
+        return not _meets_requirement(rest, source)
     if kind == "all":
         return rest == "granted"
     if kind == "local":
         return source.startswith("127.")
-    return kind in ("ip", "host") and any(_from(each, source) for each in rest.split())
+    return kind in ("ip", "host") and any(_matches_source(pattern, source) for pattern in rest.split())
 
 
-def _compatible(section: ApacheSection, source: str) -> bool:
-    """Whether Apache 2.2's Order, Allow and Deny let a client in; mod_access_compat still supports them."""
-    permits = any(kind == "allow" and _from(value, source) for kind, value in section.rules)
-    forbids = any(kind == "deny" and _from(value, source) for kind, value in section.rules)
+def _passes_access_compat(section: ApacheSection, source: str) -> bool:
+    """Evaluate the Order, Allow and Deny directives of mod_access_compat."""
+    permits = any(kind == "allow" and _matches_source(value, source) for kind, value in section.rules)
+    forbids = any(kind == "deny" and _matches_source(value, source) for kind, value in section.rules)
     return permits or not forbids if section.order == "deny,allow" else permits and not forbids
 
 
-def _from(value: str, source: str) -> bool:
+def _matches_source(value: str, source: str) -> bool:
     if value.lower() == "all" or value == source:
         return True
     network, _, mask = value.partition("/")
     if mask.isdigit():
-        return _number(network) >> (32 - int(mask)) == _number(source) >> (32 - int(mask))
+        return _address_to_int(network) >> (32 - int(mask)) == _address_to_int(source) >> (32 - int(mask))
     return source.startswith(value.rstrip(".") + ".") or (value == "localhost" and source.startswith("127."))
 
 
-def _number(address: str) -> int:
+def _address_to_int(address: str) -> int:
     parts = [int(part) for part in address.split(".") if part.isdigit()]
     return sum(part << shift for part, shift in zip(parts, (24, 16, 8, 0), strict=False))

@@ -1,4 +1,4 @@
-"""The directives of Apache 2.4 by module. One that belongs to no loaded module is an error in the configuration."""
+"""The directives of Apache 2.4 by module. Using a directive of an unloaded module is a configuration error."""
 
 from __future__ import annotations
 

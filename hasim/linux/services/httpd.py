@@ -1,7 +1,6 @@
-"""The Apache server as processes: a parent, which reads the configuration and writes the pid file, and its workers.
+"""The Apache processes: a parent that reads the configuration and writes the pid file, and its workers.
 
-The workers share the listening sockets with the parent: if only the parent is killed, they continue to serve and occupy
-the port until they are ended too.
+Workers inherit the listening sockets, so they keep serving and hold the port if only the parent is killed.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ _USR1 = SIGNALS["USR1"]
 
 @dataclass(frozen=True, slots=True)
 class HttpdStartResult:
-    """The result of starting the server: exit status, text for standard error, and the parent's process id or 0."""
+    """The exit status, standard error and parent pid (0 if none) of a start."""
 
     status: int
     stderr: str = ""
@@ -43,7 +42,7 @@ class HttpdStartResult:
 
 @dataclass(frozen=True, slots=True)
 class HttpdOptions:
-    """The options of the server's command line that the simulation uses."""
+    """The simulated command-line options of httpd."""
 
     path: str = CONFIGURATION
     extra: tuple[str, ...] = ()
@@ -52,23 +51,23 @@ class HttpdOptions:
 
 def read_options(arguments: Sequence[str]) -> HttpdOptions:
     """Parse the options ``-f FILE``, ``-c DIRECTIVE`` and ``-D NAME``, also without the space; others are ignored."""
-    given: dict[str, list[str]] = {"-f": [], "-c": [], "-D": []}
+    values: dict[str, list[str]] = {"-f": [], "-c": [], "-D": []}
     words = iter(arguments)
     for word in words:
-        if word[:2] in given:
-            given[word[:2]].append(word[2:] or next(words, ""))
-    path = given["-f"][-1] if given["-f"] else CONFIGURATION
+        if word[:2] in values:
+            values[word[:2]].append(word[2:] or next(words, ""))
+    path = values["-f"][-1] if values["-f"] else CONFIGURATION
     path = path if path.startswith("/") else f"/etc/httpd/{path}"
-    return HttpdOptions(path, tuple(given["-c"]), tuple(given["-D"]))
+    return HttpdOptions(path, tuple(values["-c"]), tuple(values["-D"]))
 
 
 def check(machine: Machine, options: HttpdOptions) -> ApacheConfig:
-    """The configuration that the server would use with these options; raises ConfigError with its error message."""
+    """Parse the configuration that these options select. Raises ApacheConfigError."""
     return parse(machine.files, options.path, options.extra, options.defines)
 
 
 def format_name_warning(machine: Machine, configuration: ApacheConfig) -> str:
-    """The warning that the server prints when ServerName is not set; "" if it is."""
+    """Return the warning about a missing ServerName, or "" if it is set."""
     if configuration.server_name:
         return ""
     return (
@@ -90,8 +89,8 @@ def start(
     running = find_server(machine, configuration)
     if running is not None:
         return HttpdStartResult(0, f"{warning}httpd (pid {running.pid}) already running\n")
-    if trouble := _binding_trouble(machine, configuration):
-        return HttpdStartResult(1, warning + trouble)
+    if bind_error := _find_bind_error(machine, configuration):
+        return HttpdStartResult(1, warning + bind_error)
     command = " ".join([PROGRAM, *arguments])
     data = {"server": configuration}
     pid = spawn(stage, node, "httpd", command, unit=unit, parent=parent, data=data)
@@ -112,7 +111,7 @@ def _write_pid(machine: Machine, configuration: ApacheConfig, pid: int, now: flo
 
 
 def find_server(machine: Machine, configuration: ApacheConfig) -> Process | None:
-    """The running parent process whose id is in the pid file, or None."""
+    """Return the running process that the pid file names, if any."""
     if not machine.files.is_file(configuration.pid_file):
         return None
     text = machine.files.read(configuration.pid_file).strip()
@@ -120,62 +119,60 @@ def find_server(machine: Machine, configuration: ApacheConfig) -> Process | None
     return process if process is not None and process.name == "httpd" else None
 
 
-def _binding_trouble(machine: Machine, configuration: ApacheConfig) -> str:
+def _find_bind_error(machine: Machine, configuration: ApacheConfig) -> str:
     end = "no listening sockets available, shutting down\nAH00015: Unable to open logs\n"
     for address, port in configuration.listen:
         if address and address not in (*machine.addresses, "127.0.0.1"):
             reason = "(99)Cannot assign requested address: AH00072: make_sock: could not bind to address"
             return f"{reason} {address}:{port}\n{end}"
         if find_listeners(machine, address, port, strict=False):
-            places = [f"{address}:{port}"] if address else [f"[::]:{port}", f"0.0.0.0:{port}"]
+            sockets = [f"{address}:{port}"] if address else [f"[::]:{port}", f"0.0.0.0:{port}"]
             lines = [
-                f"(98)Address already in use: AH00072: make_sock: could not bind to address {each}\n" for each in places
+                f"(98)Address already in use: AH00072: make_sock: could not bind to address {socket}\n"
+                for socket in sockets
             ]
             return "".join(lines) + end
     return ""
 
 
 def find_listeners(machine: Machine, address: str, port: int, *, strict: bool = True) -> list[Process]:
-    """The server processes that listen on a port at ``address``.
-
-    Without ``strict``, an empty ``address`` stands for all addresses, as for a server that is about to use them.
-    """
-    found = []
+    """Return the httpd processes listening on an address and port. Unless `strict`, an empty address matches all."""
+    listeners = []
     for process in machine.processes.find_by_name("httpd"):
-        for at, number in process.data["server"].listen if "server" in process.data else ():
-            if number == port and (at in ("", address) or (not strict and not address)):
-                found.append(process)
+        for bound_address, bound_port in process.data["server"].listen if "server" in process.data else ():
+            if bound_port == port and (bound_address in ("", address) or (not strict and not address)):
+                listeners.append(process)
                 break
-    return found
+    return listeners
 
 
 def _add_worker(stage: MutableWorld, node: str, parent: int) -> None:
-    above = stage.machines[node].find_process(parent)
-    if above is not None:
-        user = above.data["server"].user
-        spawn(stage, node, "httpd", above.command, parent=parent, user=user, data=above.data)
+    parent_process = stage.machines[node].find_process(parent)
+    if parent_process is not None:
+        user = parent_process.data["server"].user
+        spawn(stage, node, "httpd", parent_process.command, parent=parent, user=user, data=parent_process.data)
 
 
 def _log(stage: MutableWorld, node: str, configuration: ApacheConfig, text: str) -> None:
-    moment = to_local_time(stage.now, stage.timezone)
-    day = f"{DAYS[moment.weekday()]} {MONTHS[moment.month - 1]} {moment.day:02d}"
-    clock = f"{moment:%H:%M:%S}.{stage.time % 1000:03d}000 {moment.year}"
+    timestamp = to_local_time(stage.now, stage.timezone)
+    day = f"{DAYS[timestamp.weekday()]} {MONTHS[timestamp.month - 1]} {timestamp.day:02d}"
+    clock = f"{timestamp:%H:%M:%S}.{stage.time % 1000:03d}000 {timestamp.year}"
     append_log(stage, node, configuration.error_log, f"[{day} {clock}] [core:notice] {text}")
 
 
 @daemon(PROGRAM)
-def _as_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+def _launch_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     started = start(stage, node, request.words[1:], unit=request.unit.name)
     for line in started.stderr.splitlines():
         syslog(stage, node, "httpd", line, started.pid)
     return LaunchResult(started.pid, status=started.status)
 
 
-# -- signals and endings -------------------------------------------------------------------------------------------
+# -- signals and exits --
 
 
 @on(ProcessSignalled)
-def _signalled(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+def _on_signal(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
     if event.data.name != "httpd":
         return
     node, signal = event.node, event.data.signal
@@ -183,21 +180,21 @@ def _signalled(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> 
     if process is None or "server" not in process.data:
         finish(stage, node, event.data.pid, 0)
     elif is_worker(stage.machines[node], process):
-        _worker_signalled(stage, node, process, signal)
+        _signal_worker(stage, node, process, signal)
     elif signal in (TERM, INT):
         _stop_server(stage, node, process.pid)
     elif signal == WINCH:
         stage.schedule(_GRACEFUL_STOP_MS, HttpdStopDue(process.pid), node)
     elif signal in (HUP, _USR1):
-        _reread(stage, node, process)
+        _reload(stage, node, process)
 
 
 def is_worker(machine: Machine, process: Process) -> bool:
-    """Whether a server process is a worker: its user is not root, or process 1 is not its parent."""
+    """Return whether an httpd process is a worker rather than the parent."""
     return process.user != "root" or process.parent != 1
 
 
-def _worker_signalled(stage: MutableWorld, node: str, process: Process, signal: int) -> None:
+def _signal_worker(stage: MutableWorld, node: str, process: Process, signal: int) -> None:
     if signal not in (TERM, INT, HUP, _USR1, WINCH):
         return
     slow = "mpm_prefork" not in process.data["server"].modules
@@ -205,7 +202,7 @@ def _worker_signalled(stage: MutableWorld, node: str, process: Process, signal: 
 
 
 @on(HttpdStopDue)
-def _stop_now(stage: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
+def _on_stop_due(stage: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
     process = stage.machines[event.node].find_process(event.data.pid)
     if process is None or process.name != "httpd":
         return
@@ -216,7 +213,7 @@ def _stop_now(stage: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
 
 
 def _stop_server(stage: MutableWorld, node: str, pid: int) -> None:
-    """End the parent: it removes the pid file, exits and ends its workers."""
+    """Stop the parent and its workers, and remove the pid file."""
     server = stage.machines[node].processes.by_pid[pid].data["server"]
     if find_server(stage.machines[node], server) is not None:
         stage.machines[node] = stage.machines[node].without_file(server.pid_file)
@@ -226,8 +223,8 @@ def _stop_server(stage: MutableWorld, node: str, pid: int) -> None:
         finish(stage, node, worker.pid, 0)
 
 
-def _reread(stage: MutableWorld, node: str, process: Process) -> None:
-    """Reload the server: it reads its configuration again and ends if that is invalid."""
+def _reload(stage: MutableWorld, node: str, process: Process) -> None:
+    """Reload the configuration, and stop the server if it is invalid."""
     old: ApacheConfig = process.data["server"]
     arguments = process.command.split()[1:]
     try:
@@ -244,12 +241,12 @@ def _reread(stage: MutableWorld, node: str, process: Process) -> None:
 
 
 @on(ProcessEnded)
-def _ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Plan the replacement of a worker that ended, about a second later, if its parent still runs."""
+def _on_process_exit(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Schedule the replacement of a worker whose parent is still running."""
     process: Process = event.data.process
-    above = stage.machines[event.node].find_process(process.parent)
-    if process.name == "httpd" and above is not None and above.name == "httpd":
-        stage.schedule(_RESPAWN_MS, HttpdRespawnDue(above.pid), event.node)
+    parent = stage.machines[event.node].find_process(process.parent)
+    if process.name == "httpd" and parent is not None and parent.name == "httpd":
+        stage.schedule(_RESPAWN_MS, HttpdRespawnDue(parent.pid), event.node)
 
 
 @on(HttpdRespawnDue)

@@ -1,7 +1,8 @@
-"""Starting processes for a unit's Exec lines.
+"""Execution of a unit's Exec lines.
 
-Functions that start daemons are registered by the path of the program. Other commands are run by the shell, which this
-package does not import: it sets the function that runs a command with :func:`set_runner`.
+Daemons are registered by program path. Other commands go to the shell, which installs itself with
+:func:`set_runner`
+to avoid an import cycle.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ EXEC_FAILED = 203
 
 @dataclass(frozen=True, slots=True)
 class LaunchResult:
-    """The result of an ExecStart: the main process (0: none), whether it is ready, and the exit status if it failed."""
+    """The main pid (0 if none), readiness and exit status after ExecStart."""
 
     pid: int = 0
     ready: bool = True
@@ -31,7 +32,7 @@ class LaunchResult:
 
 @dataclass(frozen=True, slots=True)
 class LaunchRequest:
-    """An ExecStart to be run: its unit, its words with variables expanded, and its environment."""
+    """An ExecStart command with its variables expanded."""
 
     unit: UnitFile
     words: tuple[str, ...]
@@ -46,7 +47,7 @@ _runners: list[Runner] = []
 
 
 def daemon(*paths: str) -> Callable[[Daemon], Daemon]:
-    """Register a function that starts the daemon with these paths as the main process of a unit."""
+    """Register a function that starts the programs at these paths."""
 
     def register(function: Daemon) -> Daemon:
         _daemons.update(dict.fromkeys(paths, function))
@@ -68,22 +69,22 @@ def run_command(stage: MutableWorld, node: str, words: tuple[str, ...], environm
 
 
 def launch(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
-    """Start the main process of a unit. A program without a registered function becomes a process that does nothing."""
+    """Start a unit's main process. An unregistered program becomes an idle process."""
     path = request.words[0]
     if not stage.machines[node].files.is_file(path):
         return LaunchResult(status=EXEC_FAILED)
     if path in _daemons:
         return _daemons[path](stage, node, request)
-    return _plain(stage, node, request)
+    return _launch_idle_process(stage, node, request)
 
 
-def _plain(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+def _launch_idle_process(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     name = request.words[0].rpartition("/")[2]
     user = request.unit.get("Service", "User", "root")
     return LaunchResult(spawn(stage, node, name, " ".join(request.words), user=user, unit=request.unit.name))
 
 
 @daemon("/usr/sbin/corosync", "/usr/share/corosync/corosync")
-def _corosync(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
-    """Start Corosync, directly or by the start script of Corosync 2; it announces later that it is ready."""
+def _launch_corosync(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+    """Start Corosync, which reports readiness later."""
     return LaunchResult(spawn(stage, node, "corosync", "corosync -f", unit=request.unit.name), ready=False)

@@ -1,8 +1,6 @@
-"""The states of one service: starting, running, stopping, failing and being restarted.
+"""The state machine of a systemd service, driven by the jobs in :mod:`hasim.linux.services.systemd`.
 
-The functions change a machine's processes and the state of the unit; :mod:`hasim.linux.services.systemd` decides when
-they are called. The defaults are systemd's: 90 s to start and to stop, 100 ms before a restart, at most five starts in
-10 s.
+The defaults are systemd's: 90 s to start or stop, 100 ms before a restart, and at most five starts in 10 s.
 """
 
 from __future__ import annotations
@@ -38,15 +36,15 @@ _SIGNAL_NAMES = {number: name for name, number in SIGNALS.items()}
 
 
 def log_message(stage: MutableWorld, node: str, text: str) -> None:
-    """Write a message of systemd itself to the journal."""
+    """Write a systemd message to the journal."""
     syslog(stage, node, "systemd", text, 1)
 
 
-def _state(stage: MutableWorld, node: str, name: str) -> UnitState:
+def _get_state(stage: MutableWorld, node: str, name: str) -> UnitState:
     return stage.machines[node].units.get(name, UnitState())
 
 
-def _set(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
+def _update_state(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
     machine = stage.machines[node]
     old = machine.units.get(name, UnitState())
     if "active" in changes and changes["active"] != old.active:
@@ -57,9 +55,9 @@ def _set(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
 
 
 def _stop_timer(stage: MutableWorld, node: str, name: str) -> None:
-    if timer := _state(stage, node, name).timer:
+    if timer := _get_state(stage, node, name).timer:
         stage.cancel(timer)
-        _set(stage, node, name, timer=0)
+        _update_state(stage, node, name, timer=0)
 
 
 def _set_timer(
@@ -67,86 +65,87 @@ def _set_timer(
 ) -> None:
     _stop_timer(stage, node, name)
     if milliseconds is not None:
-        _set(stage, node, name, timer=stage.schedule(milliseconds, event_type(name), node))
+        _update_state(stage, node, name, timer=stage.schedule(milliseconds, event_type(name), node))
 
 
 # -- starting ------------------------------------------------------------------------------------------------------
 
 
 def begin_start(stage: MutableWorld, node: str, unit: UnitFile) -> None:
-    """Run ExecStartPre and ExecStart.
-
-    Afterwards the unit is active, activating or failed; a oneshot unit may be inactive again.
-    """
+    """Run ExecStartPre and ExecStart, leaving the unit active, activating, failed or, if oneshot, inactive."""
     name = unit.name
     _stop_timer(stage, node, name)
     if not unit.name.endswith(".service"):
-        _set(stage, node, name, active="active", sub="active", result="success")
+        _update_state(stage, node, name, active="active", sub="active", result="success")
         return
     burst, window = unit.start_limit
-    recent = tuple(t for t in _state(stage, node, name).starts if window is None or t > stage.time - window)
+    recent = tuple(
+        started for started in _get_state(stage, node, name).starts if window is None or started > stage.time - window
+    )
     if len(recent) >= burst > 0:
         log_message(stage, node, f"{name}: Start request repeated too quickly.")
-        _set(stage, node, name, active="failed", sub="failed", result="start-limit-hit")
+        _update_state(stage, node, name, active="failed", sub="failed", result="start-limit-hit")
         return
     log_message(stage, node, f"Starting {unit.description}...")
-    _set(stage, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0)
-    _set(stage, node, name, starts=(*recent, stage.time))
-    environment = _environment(stage.machines[node].files, unit)
+    _update_state(
+        stage, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0
+    )
+    _update_state(stage, node, name, starts=(*recent, stage.time))
+    environment = _read_environment(stage.machines[node].files, unit)
     if (status := _run_all(stage, node, unit, "ExecStartPre", environment)) == 0:
         _exec_start(stage, node, unit, environment)
     else:
-        _failed(stage, node, unit, ExitStatus(status))
+        _mark_failed(stage, node, unit, ExitStatus(status))
 
 
 def _exec_start(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
     commands = unit.get_commands("ExecStart")
     if unit.type == "oneshot" or not commands:
-        _oneshot(stage, node, unit, environment)
+        _run_oneshot(stage, node, unit, environment)
         return
-    _set(stage, node, unit.name, sub="start")
-    words = _words(commands[0].words, environment, 0)
+    _update_state(stage, node, unit.name, sub="start")
+    words = _expand_words(commands[0].words, environment, 0)
     launched = launch(stage, node, LaunchRequest(unit, words, environment))
-    if _state(stage, node, unit.name).sub != "start":
-        return  # the process has already ended, and its end has been handled
+    if _get_state(stage, node, unit.name).sub != "start":
+        return  # the process has already exited
     if launched.pid and stage.machines[node].find_process(launched.pid):
-        _set(stage, node, unit.name, main_pid=launched.pid)
+        _update_state(stage, node, unit.name, main_pid=launched.pid)
         _await_readiness(stage, node, unit, launched)
     else:
-        _failed(stage, node, unit, ExitStatus(launched.status))
+        _mark_failed(stage, node, unit, ExitStatus(launched.status))
 
 
 def _await_readiness(stage: MutableWorld, node: str, unit: UnitFile, launched: LaunchResult) -> None:
     if launched.ready or unit.type not in ("notify", "forking"):
-        _started(stage, node, unit)
+        _mark_started(stage, node, unit)
     else:
         _set_timer(stage, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT))
 
 
-def _oneshot(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
+def _run_oneshot(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
     status = _run_all(stage, node, unit, "ExecStart", environment)
     if status := status or _run_all(stage, node, unit, "ExecStartPost", environment):
-        _failed(stage, node, unit, ExitStatus(status))
+        _mark_failed(stage, node, unit, ExitStatus(status))
     elif unit.get_boolean("RemainAfterExit"):
         log_message(stage, node, f"Started {unit.description}.")
-        _set(stage, node, unit.name, active="active", sub="exited")
+        _update_state(stage, node, unit.name, active="active", sub="exited")
     else:
-        _set(stage, node, unit.name, active="inactive", sub="dead")
+        _update_state(stage, node, unit.name, active="inactive", sub="dead")
         _clean_up(stage, node, unit)
 
 
 def _run_all(stage: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
-    """Run a unit's short commands of one kind until one fails; returns its exit status, or 0."""
+    """Run the commands of one Exec setting until one fails; return its exit status, or 0."""
     for command in unit.get_commands(key):
-        words = _words(command.words, environment, _state(stage, node, unit.name).main_pid)
+        words = _expand_words(command.words, environment, _get_state(stage, node, unit.name).main_pid)
         status = run_command(stage, node, words, environment)
         if status and not command.ignore:
             return status
     return 0
 
 
-def _environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
-    """The variables from Environment and EnvironmentFile of a service; a missing file counts as empty."""
+def _read_environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
+    """Return the variables from Environment and EnvironmentFile, ignoring missing files."""
     settings = " ".join(unit.get_all("Service", "Environment"))
     pairs = re.findall(r"[^\s\"]+=[^\s\"]*", settings)
     for path in unit.get_all("Service", "EnvironmentFile"):
@@ -156,60 +155,60 @@ def _environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
     return {name: value.strip("\"'") for name, _, value in (pair.partition("=") for pair in pairs)}
 
 
-def _words(words: tuple[str, ...], environment: Mapping[str, str], main_pid: int) -> tuple[str, ...]:
-    """A command's words with variables expanded: ``$NAME`` is split into words, ``${NAME}`` is not."""
-    known = {**environment, "MAINPID": str(main_pid)}
+def _expand_words(words: tuple[str, ...], environment: Mapping[str, str], main_pid: int) -> tuple[str, ...]:
+    """Expand variables: ``$NAME`` is split into words, ``${NAME}`` is not."""
+    variables = {**environment, "MAINPID": str(main_pid)}
     result: list[str] = []
     for word in words:
         if re.fullmatch(r"\$\w+", word):
-            result += known.get(word[1:], "").split()
+            result += variables.get(word[1:], "").split()
         else:
-            result.append(re.sub(r"\$\{(\w+)\}", lambda match: known.get(match[1], ""), word))
+            result.append(re.sub(r"\$\{(\w+)\}", lambda match: variables.get(match[1], ""), word))
     return tuple(result)
 
 
-def _started(stage: MutableWorld, node: str, unit: UnitFile) -> None:
+def _mark_started(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     _stop_timer(stage, node, unit.name)
-    if status := _run_all(stage, node, unit, "ExecStartPost", _environment(stage.machines[node].files, unit)):
-        _failed(stage, node, unit, ExitStatus(status))
+    if status := _run_all(stage, node, unit, "ExecStartPost", _read_environment(stage.machines[node].files, unit)):
+        _mark_failed(stage, node, unit, ExitStatus(status))
         return
-    _set(stage, node, unit.name, active="active", sub="running")
+    _update_state(stage, node, unit.name, active="active", sub="running")
     log_message(stage, node, f"Started {unit.description}.")
 
 
 def mark_ready(stage: MutableWorld, node: str, process: Process) -> None:
-    """Set a starting service to active, because its main process is ready."""
-    state = _state(stage, node, process.unit)
+    """Activate a starting service whose main process has reported readiness."""
+    state = _get_state(stage, node, process.unit)
     if state.active == "activating" and state.main_pid == process.pid:
-        _started(stage, node, stage.machines[node].loaded[process.unit])
+        _mark_started(stage, node, stage.machines[node].loaded[process.unit])
 
 
 # -- stopping ------------------------------------------------------------------------------------------------------
 
 
 def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:
-    """Run ExecStop, then signal the remaining processes. Afterwards the unit is inactive or still deactivating."""
+    """Run ExecStop and signal the remaining processes, leaving the unit inactive or deactivating."""
     name = unit.name
-    main = _state(stage, node, name).main_pid
-    if not name.endswith(".service") or not _members(stage, node, name):
-        if _state(stage, node, name).sub == "exited":
-            _run_all(stage, node, unit, "ExecStop", _environment(stage.machines[node].files, unit))
+    main = _get_state(stage, node, name).main_pid
+    if not name.endswith(".service") or not _list_processes(stage, node, name):
+        if _get_state(stage, node, name).sub == "exited":
+            _run_all(stage, node, unit, "ExecStop", _read_environment(stage.machines[node].files, unit))
             _clean_up(stage, node, unit)
-        _set(stage, node, name, active="inactive", sub="dead")
+        _update_state(stage, node, name, active="inactive", sub="dead")
         return
-    others = [process.pid for process in _members(stage, node, name) if process.pid != main]
+    others = [process.pid for process in _list_processes(stage, node, name) if process.pid != main]
     log_message(stage, node, f"Stopping {unit.description}...")
-    _set(stage, node, name, active="deactivating", sub="stop-sigterm")
+    _update_state(stage, node, name, active="deactivating", sub="stop-sigterm")
     _set_timer(stage, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT))
-    _run_all(stage, node, unit, "ExecStop", _environment(stage.machines[node].files, unit))
-    mode = _kill_mode(unit)
-    if mode == "none" and _members(stage, node, name):
-        _stopped(stage, node, unit, ExitStatus())
+    _run_all(stage, node, unit, "ExecStop", _read_environment(stage.machines[node].files, unit))
+    mode = _get_kill_mode(unit)
+    if mode == "none" and _list_processes(stage, node, name):
+        _mark_stopped(stage, node, unit, ExitStatus())
     for pid in [main] * (mode != "none") + others * (mode == "control-group"):
         _signal(stage, node, pid, unit.kill_signal)
 
 
-def _members(stage: MutableWorld, node: str, name: str) -> list[Process]:
+def _list_processes(stage: MutableWorld, node: str, name: str) -> list[Process]:
     return [process for process in stage.machines[node].processes.by_pid.values() if process.unit == name]
 
 
@@ -218,66 +217,60 @@ def _signal(stage: MutableWorld, node: str, pid: int, number: int) -> None:
         kill(stage, node, pid, number)
 
 
-def _kill_mode(unit: UnitFile) -> str:
+def _get_kill_mode(unit: UnitFile) -> str:
     return unit.get("Service", "KillMode", "control-group")
 
 
 def _clean_up(stage: MutableWorld, node: str, unit: UnitFile) -> None:
-    """End the processes that remain after a service's main process, as far as its settings allow; run ExecStopPost.
-
-    systemd.kill(5): all get SIGKILL in the end; with SendSIGKILL=no they get at most KillSignal.
-    """
-    mode, last = _kill_mode(unit), unit.get_boolean("SendSIGKILL", True)
-    if mode == "control-group" or (mode == "mixed" and last):
-        for process in _members(stage, node, unit.name):
-            _signal(stage, node, process.pid, KILL if last else unit.kill_signal)
-    _run_all(stage, node, unit, "ExecStopPost", _environment(stage.machines[node].files, unit))
+    """Kill the remaining processes as systemd.kill(5) describes, then run ExecStopPost."""
+    mode, sends_sigkill = _get_kill_mode(unit), unit.get_boolean("SendSIGKILL", True)
+    if mode == "control-group" or (mode == "mixed" and sends_sigkill):
+        for process in _list_processes(stage, node, unit.name):
+            _signal(stage, node, process.pid, KILL if sends_sigkill else unit.kill_signal)
+    _run_all(stage, node, unit, "ExecStopPost", _read_environment(stage.machines[node].files, unit))
 
 
-# -- endings -------------------------------------------------------------------------------------------------------
+# -- exits --
 
 
 def handle_process_exit(stage: MutableWorld, node: str, process: Process, outcome: ExitStatus) -> bool:
-    """Update a unit after one of its processes has ended.
-
-    Returns whether the state of the unit has changed, which is so if it was the main process.
-    """
+    """Update a unit after a process exits; return whether it was the main process."""
     unit = stage.machines[node].loaded.get(process.unit)
-    state = _state(stage, node, process.unit)
+    state = _get_state(stage, node, process.unit)
     starting = state.active == "activating" and not state.main_pid
     if unit is None or state.active not in ("active", "activating", "deactivating"):
         return False
     if (not starting and state.main_pid != process.pid) or state.sub == "auto-restart":
         return False
-    _set(stage, node, unit.name, main_pid=process.pid)
+    _update_state(stage, node, unit.name, main_pid=process.pid)
     if state.active == "deactivating":
-        _stopped(stage, node, unit, outcome)
+        _mark_stopped(stage, node, unit, outcome)
     elif outcome.clean or (outcome.status in unit.success_statuses and not outcome.signal):
-        _ended_well(stage, node, unit, outcome)
+        _mark_succeeded(stage, node, unit, outcome)
     else:
-        _failed(stage, node, unit, outcome)
+        _mark_failed(stage, node, unit, outcome)
     return True
 
 
-def _stopped(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
+def _mark_stopped(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
     _stop_timer(stage, node, unit.name)
-    _set(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
+    _update_state(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
     log_message(stage, node, f"Stopped {unit.description}.")
 
 
-def _ended_well(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
+def _mark_succeeded(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
     _stop_timer(stage, node, unit.name)
-    _set(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
+    _update_state(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
     _maybe_restart(stage, node, unit, "success")
 
 
-def _failed(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus, result: str = "") -> None:
+def _mark_failed(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus, result: str = "") -> None:
     _stop_timer(stage, node, unit.name)
     result = result or ("signal" if outcome.signal else "exit-code")
     state = {"active": "failed", "sub": "failed", "result": result}
-    _set(stage, node, unit.name, **state, status=outcome.status, signal=outcome.signal)
+    _update_state(stage, node, unit.name, **state, status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
     code = f"killed, status={outcome.signal}/{get_signal_name(outcome.signal)}" if outcome.signal else ""
     code = code or f"exited, status={outcome.status}/{get_status_name(outcome.status)}"
@@ -290,42 +283,41 @@ def _failed(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus,
 def _maybe_restart(stage: MutableWorld, node: str, unit: UnitFile, result: str) -> None:
     if result not in _RESTARTS.get(unit.get("Service", "Restart", "no"), frozenset()):
         return
-    _set(stage, node, unit.name, active="activating", sub="auto-restart")
+    _update_state(stage, node, unit.name, active="activating", sub="auto-restart")
     _set_timer(stage, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY))
 
 
 def cancel_restart(stage: MutableWorld, node: str, name: str) -> None:
-    """Cancel the planned restart of a unit, which is then inactive or failed."""
-    state = _state(stage, node, name)
+    """Cancel a pending automatic restart."""
+    state = _get_state(stage, node, name)
     if state.sub == "auto-restart":
         _stop_timer(stage, node, name)
-        good = state.result == "success"
-        _set(stage, node, name, active="inactive" if good else "failed", sub="dead" if good else "failed")
+        succeeded = state.result == "success"
+        _update_state(
+            stage, node, name, active="inactive" if succeeded else "failed", sub="dead" if succeeded else "failed"
+        )
 
 
 def handle_timeout(stage: MutableWorld, node: str, unit: UnitFile) -> None:
-    """Fail a unit whose start or stop took too long, and kill its main process unless its settings forbid it.
-
-    After a stop that was asked for, the unit is not restarted.
-    """
-    state = _state(stage, node, unit.name)
-    killing = unit.get_boolean("SendSIGKILL", True) and _kill_mode(unit) != "none"
+    """Fail a unit whose start or stop timed out, and kill its main process if allowed. A stop is never restarted."""
+    state = _get_state(stage, node, unit.name)
+    killing = unit.get_boolean("SendSIGKILL", True) and _get_kill_mode(unit) != "none"
     if state.active == "deactivating":
-        what = f"State 'stop-sigterm' timed out. {'Killing' if killing else 'Skipping SIGKILL'}."
+        message = f"State 'stop-sigterm' timed out. {'Killing' if killing else 'Skipping SIGKILL'}."
         unit = replace(unit, text=f"{unit.text}\n[Service]\nRestart=no\n")
     else:
-        what = "start operation timed out. Terminating."
-    log_message(stage, node, f"{unit.name}: {what}")
-    _failed(stage, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
+        message = "start operation timed out. Terminating."
+    log_message(stage, node, f"{unit.name}: {message}")
+    _mark_failed(stage, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
     if killing:
         _signal(stage, node, state.main_pid, KILL)
 
 
 def get_signal_name(number: int) -> str:
-    """The name of a signal, such as ``KILL`` for 9."""
+    """Return the name of a signal, such as ``KILL`` for 9."""
     return _SIGNAL_NAMES.get(number, str(number))
 
 
 def get_status_name(status: int) -> str:
-    """systemd's name for an exit status, such as SUCCESS, FAILURE or EXEC; n/a if it has none."""
+    """Return systemd's name for an exit status, or "n/a"."""
     return _STATUS_NAMES.get(status, "n/a")

@@ -1,1 +1,1 @@
-"""Disks, some of which several machines share: what is on them, volume groups, and the contents of mounted volumes."""
+"""Simulated block storage: local and shared disks, LVM, mounts, NFS and iSCSI exports."""

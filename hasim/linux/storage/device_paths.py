@@ -1,8 +1,8 @@
-"""Which volume a device path means on a machine, and whether the machine reaches it.
+"""Resolution of device paths to volume keys.
 
-A *place* is the name of a volume in :class:`hasim.linux.storage.disks.DiskStorage`: ``/dev/sdb1`` on a shared disk,
-``node1:/dev/sdd`` on a machine's own, ``lv:my_vg/my_lv`` for a logical volume, ``drbd:r0:3`` for the third generation
-of the data of a DRBD resource.
+A key is ``/dev/sdb1`` on a shared disk, ``node1:/dev/sdd`` on a local disk, ``lv:my_vg/my_lv`` for a logical
+volume,
+or ``drbd:r0:3`` for the third data generation of a DRBD resource.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ MAPPER = "/dev/mapper/"
 
 
 def get_mapper_path(group: str, volume: str) -> str:
-    """The device of an active logical volume: hyphens in names are doubled there."""
+    """Return the device-mapper path of a logical volume."""
     return f"{MAPPER}{group.replace('-', '--')}-{volume.replace('-', '--')}"
 
 
 def resolve_device(machine: Machine, path: str) -> str:
-    """A device path without symbolic links, such as those of LVM below /dev/VG."""
+    """Resolve symbolic links in a device path."""
     try:
         return machine.files.resolve(normalize_path(path))
     except OSError:
@@ -35,26 +35,28 @@ def resolve_device(machine: Machine, path: str) -> str:
 
 
 def list_reachable_groups(stage: MutableWorld, node: str) -> list[VolumeGroup]:
-    """The volume groups whose disks a machine reaches, by name."""
-    groups = (one for one in stage.storage.groups.values() if one.host in ("", node))
-    return sorted((one for one in groups if all(can_reach(stage, node, each) for each in one.places)), key=_name)
+    """Return the volume groups whose disks a machine can reach, sorted by name."""
+    groups = (group for group in stage.storage.groups.values() if group.host in ("", node))
+    return sorted(
+        (group for group in groups if all(can_reach(stage, node, key) for key in group.places)), key=_get_name
+    )
 
 
-def _name(group: VolumeGroup) -> str:
+def _get_name(group: VolumeGroup) -> str:
     return group.name
 
 
-def can_reach(stage: MutableWorld, node: str, place: str) -> bool:
-    """Whether a machine can read and write a volume at the moment."""
-    if place.startswith("lv:"):
-        key = place[3:].rpartition("/")[0]
+def can_reach(stage: MutableWorld, node: str, volume_key: str) -> bool:
+    """Return whether a machine can access a volume."""
+    if volume_key.startswith("lv:"):
+        key = volume_key[3:].rpartition("/")[0]
         group = stage.storage.groups.get(key)
-        return group is not None and all(can_reach(stage, node, each) for each in group.places)
-    return (node, get_parent_disk(place)) not in stage.storage.lost
+        return group is not None and all(can_reach(stage, node, member) for member in group.places)
+    return (node, get_parent_disk(volume_key)) not in stage.storage.lost
 
 
-def _volumes(stage: MutableWorld, node: str) -> Iterator[tuple[str, str]]:
-    """The device and the place of each logical volume that a machine may have."""
+def _iter_logical_volumes(stage: MutableWorld, node: str) -> Iterator[tuple[str, str]]:
+    """Yield the device path and key of each logical volume that is visible to a machine."""
     for group in stage.storage.groups.values():
         if group.host in ("", node):
             for name in group.volumes:
@@ -62,37 +64,39 @@ def _volumes(stage: MutableWorld, node: str) -> Iterator[tuple[str, str]]:
 
 
 def get_volume_key(stage: MutableWorld, node: str, device: str) -> str:
-    """The place of a device of a machine, whether there is such a device or not."""
+    """Return the key for a device path, even if the device does not exist."""
     path = resolve_device(stage.machines[node], device)
     if path.startswith(MAPPER):
-        return next((place for own, place in _volumes(stage, node) if own == path), f"{node}:{path}")
+        return next(
+            (key for mapper_path, key in _iter_logical_volumes(stage, node) if mapper_path == path), f"{node}:{path}"
+        )
     if path.startswith("/dev/drbd") and (resource := drbd.find_resource(stage.machines[node], path)):
-        return _generation(stage, node, resource)
+        return _get_newest_generation_key(stage, node, resource)
     return path if get_parent_disk(path) in SHARED else f"{node}:{path}"
 
 
-def _generation(stage: MutableWorld, node: str, resource: str) -> str:
-    """The place of the newest data that a machine has of a DRBD resource."""
+def _get_newest_generation_key(stage: MutableWorld, node: str, resource: str) -> str:
+    """Return the key of a machine's newest generation of a DRBD resource."""
     numbers = drbd.load(stage.machines[node], resource).generations
     return get_drbd_volume_key(resource, numbers[-1] if numbers else 0)
 
 
 def get_drbd_volume_key(resource: str, generation: int) -> str:
-    """The place of one generation of a DRBD resource's data."""
+    """Return the key of a DRBD data generation."""
     return f"drbd:{resource}:{generation}"
 
 
 def read_volume(stage: MutableWorld, node: str, device: str) -> Volume:
-    """What is on a device: for a DRBD device, the newest generation of its data in which something was written."""
-    place = get_volume_key(stage, node, device)
+    """Return the contents of a device; for DRBD, the newest generation that has data."""
+    key = get_volume_key(stage, node, device)
     resource = drbd.find_resource(stage.machines[node], resolve_device(stage.machines[node], device))
-    if resource and place.startswith("drbd:"):
+    if resource and key.startswith("drbd:"):
         numbers = drbd.load(stage.machines[node], resource).generations
-        places = (get_drbd_volume_key(resource, number) for number in reversed(numbers))
-        place = next((one for one in places if one in stage.storage.volumes), place)
-    return stage.storage.get_volume(place)
+        keys = (get_drbd_volume_key(resource, number) for number in reversed(numbers))
+        key = next((candidate for candidate in keys if candidate in stage.storage.volumes), key)
+    return stage.storage.get_volume(key)
 
 
 def is_system(path: str) -> bool:
-    """Whether a device is the disk that the machine boots from, or a part of it."""
+    """Return whether a device is the boot disk or one of its partitions."""
     return get_parent_disk(path) == SYSTEM

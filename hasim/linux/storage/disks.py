@@ -1,8 +1,7 @@
-"""The disks of all machines as one frozen value: what each volume holds, where it is mounted, and who reaches it.
+"""The immutable state of all disks, volume groups and mounts.
 
-Every machine has a system disk and an empty disk of its own; two more disks are shared by all machines. A
-volume is named by its *place*: the device path for a shared disk, ``node:path`` for a machine's own, and names of their
-own for logical volumes and DRBD devices (:mod:`hasim.linux.storage.device_paths`).
+Each machine has a system disk and an empty local disk, and shares two more disks with all others. Volumes are
+identified by the keys that :mod:`hasim.linux.storage.device_paths` defines.
 """
 
 from __future__ import annotations
@@ -21,37 +20,37 @@ DISKS: Mapping[str, int] = MappingProxyType(
 )
 PARTITIONS: Mapping[str, int] = MappingProxyType({"/dev/sda1": 1024, "/dev/sda2": 64511, "/dev/sdb1": 10239})
 SHARED = ("/dev/sdb", "/dev/sdc")
-"""The disks that all machines reach."""
+"""The disks that are attached to all machines."""
 SYSTEM = "/dev/sda"
 USUAL_SIZE = 10240
-"""The size of a device that is not in the tables."""
+"""The size of any other device."""
 LVM_MEMBER = "LVM2_member"
 EMPTY: Mapping[str, FileEntry] = MappingProxyType({"": FileEntry(FileType.DIRECTORY, mode=0o755)})
-"""The files of a new file system: its root directory."""
+"""The contents of a new file system."""
 
 
 def get_parent_disk(path: str) -> str:
-    """The disk that a partition is on; the path itself for a disk or any other device."""
+    """Return the disk of a partition; any other path is returned unchanged."""
     return next((disk for disk in DISKS if path.startswith(disk) and path[len(disk) :].isdecimal()), path)
 
 
 def list_partitions(disk: str) -> list[str]:
-    """The partitions of a disk."""
+    """Return the partitions of a disk."""
     return [path for path in PARTITIONS if get_parent_disk(path) == disk]
 
 
 def get_size(path: str) -> int:
-    """The size of a disk or a partition in MiB."""
+    """Return the size of a disk or partition in MiB."""
     return PARTITIONS.get(path) or DISKS.get(path, USUAL_SIZE)
 
 
 @dataclass(frozen=True, slots=True)
 class Volume:
-    """What a block device holds.
+    """The contents of a block device.
 
-    ``fstype`` is that of its file system, ``LVM2_member`` for a physical volume, "" for nothing that is known.
-    ``files`` are those of the file system by their paths below its root, which is "". ``options`` has what was given to
-    mkfs and matters when the volume is mounted: the lock table and the journals of GFS2.
+    `fstype` is a file system type, ``LVM2_member``, or empty. `files` is keyed by the path below the root, which
+    is "".
+    `options` has the mkfs options that affect mounting, such as the number of GFS2 journals.
     """
 
     fstype: str = ""
@@ -63,11 +62,9 @@ class Volume:
 
 @dataclass(frozen=True, slots=True)
 class VolumeGroup:
-    """A volume group: its physical volumes by place, and the sizes of its logical volumes in extents.
+    """An LVM volume group: the keys of its physical volumes and the sizes of its logical volumes in extents.
 
-    ``host`` is the machine on whose own disks it is, "" for a group on shared disks. ``system_id`` names the machine
-    that may use the group, ``lock_type`` is "dlm" for a shared group; ``autoactivation`` says whether a boot activates
-    it.
+    `host` is empty for a group on shared disks. `lock_type` is "dlm" for a group that lvmlockd manages.
     """
 
     name: str
@@ -82,28 +79,28 @@ class VolumeGroup:
 
     @property
     def key(self) -> str:
-        """The name by which :class:`DiskStorage` knows it: two machines may have own groups of the same name."""
+        """The unique name of the group, qualified by its host if it is local."""
         return f"{self.host}:{self.name}" if self.host else self.name
 
     @property
     def extents(self) -> int:
-        """All its extents; each physical volume uses a little of its space for LVM's own data."""
-        return sum(count_extents(place) for place in self.places)
+        """The total number of extents, excluding LVM metadata."""
+        return sum(count_extents(key) for key in self.places)
 
     @property
     def free(self) -> int:
-        """The extents that no logical volume has."""
+        """The number of unallocated extents."""
         return self.extents - sum(self.volumes.values())
 
 
-def count_extents(place: str) -> int:
-    """The extents of a physical volume."""
-    return (get_size(place.rpartition(":")[2]) - 1) // EXTENT
+def count_extents(key: str) -> int:
+    """Return the number of extents on a physical volume."""
+    return (get_size(key.rpartition(":")[2]) - 1) // EXTENT
 
 
 @dataclass(frozen=True, slots=True)
 class MountedVolume:
-    """A mounted volume whose files a machine sees in a directory; ``covered`` are the files that it hides there."""
+    """A mounted volume. `covered` holds the files that the mount hides."""
 
     place: str
     fstype: str
@@ -113,10 +110,9 @@ class MountedVolume:
 
 @dataclass(frozen=True, slots=True)
 class DiskStorage:
-    """The contents of all disks, the volume groups, and what is mounted where.
+    """All volumes, volume groups and mounts.
 
-    ``lost`` are pairs of a machine and a shared disk that it does not reach; ``attached`` has the mounted volumes by
-    machine and directory.
+    `lost` has the (machine, shared disk) pairs without a path. `attached` is keyed by (machine, directory).
     """
 
     volumes: Mapping[str, Volume] = field(default_factory=dict)
@@ -124,30 +120,30 @@ class DiskStorage:
     lost: frozenset[tuple[str, str]] = frozenset()
     attached: Mapping[tuple[str, str], MountedVolume] = field(default_factory=dict)
 
-    def get_volume(self, place: str) -> Volume:
-        """What is on a volume; an empty one if nothing was ever written there."""
-        return self.volumes.get(place, Volume())
+    def get_volume(self, key: str) -> Volume:
+        """Return the contents of a volume, which are empty until it is written."""
+        return self.volumes.get(key, Volume())
 
-    def with_volume(self, place: str, volume: Volume) -> DiskStorage:
-        """A copy with the contents of a volume replaced."""
-        return replace(self, volumes={**self.volumes, place: volume})
+    def with_volume(self, key: str, volume: Volume) -> DiskStorage:
+        """Return a copy with the contents of a volume replaced."""
+        return replace(self, volumes={**self.volumes, key: volume})
 
-    def without_volumes(self, *places: str) -> DiskStorage:
-        """A copy in which these volumes are empty."""
-        return replace(self, volumes={place: one for place, one in self.volumes.items() if place not in places})
+    def without_volumes(self, *keys: str) -> DiskStorage:
+        """Return a copy with these volumes erased."""
+        return replace(self, volumes={key: volume for key, volume in self.volumes.items() if key not in keys})
 
     def with_group(self, group: VolumeGroup) -> DiskStorage:
-        """A copy with a volume group added or replaced."""
+        """Return a copy with a volume group added or replaced."""
         return replace(self, groups={**self.groups, group.key: group})
 
     def without_group(self, group: VolumeGroup) -> DiskStorage:
-        """A copy without a volume group."""
-        return replace(self, groups={key: one for key, one in self.groups.items() if key != group.key})
+        """Return a copy without a volume group."""
+        return replace(self, groups={key: other for key, other in self.groups.items() if key != group.key})
 
     def disconnect_disk(self, machine: str, disk: str) -> DiskStorage:
-        """Take away a machine's path to a shared disk."""
+        """Return a copy in which a machine has no path to a shared disk."""
         return replace(self, lost=self.lost | {(machine, disk)})
 
     def reconnect_disk(self, machine: str, disk: str) -> DiskStorage:
-        """Give a machine its path to a shared disk back."""
+        """Return a copy in which a machine's path to a shared disk is restored."""
         return replace(self, lost=self.lost - {(machine, disk)})

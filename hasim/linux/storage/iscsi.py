@@ -1,7 +1,4 @@
-"""The iSCSI targets of a machine and the devices that they export, as the kernel keeps them: until it is switched off.
-
-Machines that import such a device are not simulated.
-"""
+"""iSCSI targets and their LUNs, which last until power-off. Initiators are not simulated."""
 
 from __future__ import annotations
 
@@ -16,39 +13,39 @@ TARGETS = "/run/target/iscsi"
 
 
 def has_target(machine: Machine, iqn: str) -> bool:
-    """Whether the machine has a target of that name."""
+    """Return whether a target exists."""
     return machine.files.is_dir(f"{TARGETS}/{iqn}")
 
 
 def get_luns(machine: Machine, iqn: str) -> dict[str, str]:
-    """The devices that a target exports, by the numbers of its logical units."""
+    """Return the exported devices of a target by LUN."""
     folder = f"{TARGETS}/{iqn}"
     names = machine.files.listdir(folder) if machine.files.is_dir(folder) else []
     return {name: machine.files.read(f"{folder}/{name}").strip() for name in names}
 
 
 def list_exported_devices(machine: Machine) -> set[str]:
-    """All devices that are exported, which therefore are in use."""
+    """Return the devices that any target exports."""
     targets = machine.files.listdir(TARGETS) if machine.files.is_dir(TARGETS) else []
     return {path for iqn in targets for path in get_luns(machine, iqn).values()}
 
 
 def add_target(stage: MutableWorld, node: str, iqn: str) -> None:
-    """Create a target without logical units."""
+    """Create a target without LUNs."""
     machine = stage.machines[node]
     marked = machine.with_file(f"{TARGETS}/{iqn}/0", "", now=stage.now)
     stage.machines[node] = marked.without_file(f"{TARGETS}/{iqn}/0")
 
 
 def remove_target(stage: MutableWorld, node: str, iqn: str) -> None:
-    """Remove a target and its logical units."""
+    """Remove a target and its LUNs."""
     for lun in get_luns(stage.machines[node], iqn):
         set_lun(stage, node, iqn, lun, "")
     stage.machines[node] = stage.machines[node].without_file(f"{TARGETS}/{iqn}")
 
 
 def set_lun(stage: MutableWorld, node: str, iqn: str, lun: str, device: str) -> None:
-    """Export a device as a logical unit, or with "" no longer export the unit."""
+    """Export a device as a LUN, or remove the LUN if `device` is empty."""
     machine, path = stage.machines[node], f"{TARGETS}/{iqn}/{lun}"
     stage.machines[node] = (
         machine.with_file(path, f"{device}\n", now=stage.now) if device else machine.without_file(path)

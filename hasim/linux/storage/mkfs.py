@@ -1,4 +1,4 @@
-"""Making a file system on a device."""
+"""Creation of file systems."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def make_uuid(seed: str) -> str:
-    """A UUID that is always the same for the same text."""
+    """Return a deterministic UUID."""
     digits = hashlib.sha256(seed.encode()).hexdigest()
     return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:32]}"
 
@@ -28,8 +28,8 @@ def format_device(
     label: str = "",
     options: Mapping[str, str] | None = None,
 ) -> str:
-    """Make an empty file system on a device of a machine; returns its UUID."""
-    place = get_volume_key(stage, node, device)
-    uuid = make_uuid(f"{place}|{fstype}|{stage.time}")
-    stage.storage = stage.storage.with_volume(place, Volume(fstype, uuid, label, options=options or {}))
+    """Create an empty file system on a device and return its UUID."""
+    key = get_volume_key(stage, node, device)
+    uuid = make_uuid(f"{key}|{fstype}|{stage.time}")
+    stage.storage = stage.storage.with_volume(key, Volume(fstype, uuid, label, options=options or {}))
     return uuid

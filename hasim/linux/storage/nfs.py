@@ -1,4 +1,4 @@
-"""What a machine exports by NFS: a table in a file, which counts while the server runs."""
+"""The NFS export table, which is in effect while the server runs."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SERVER = "nfs-server.service"
 
 @dataclass(frozen=True, slots=True)
 class NfsExport:
-    """A directory, who may mount it (``*`` for everybody), and the options that were given."""
+    """An exported directory, its client (``*`` for any) and its options."""
 
     directory: str
     client: str
@@ -25,36 +25,38 @@ class NfsExport:
 
 
 def list_exports(machine: Machine) -> list[NfsExport]:
-    """The exported directories, the newest last."""
+    """Return the exports, oldest first."""
     text = machine.files.read(TABLE) if machine.files.is_file(TABLE) else ""
     rows = (line.partition("\t") for line in text.splitlines())
     return [NfsExport(directory, *rest.rstrip(")").split("(", 1)) for directory, _, rest in rows if "(" in rest]
 
 
-def set_exports(stage: MutableWorld, node: str, wanted: Sequence[NfsExport]) -> None:
-    """Replace the table of a machine."""
+def set_exports(stage: MutableWorld, node: str, exports: Sequence[NfsExport]) -> None:
+    """Replace the export table."""
     machine = stage.machines[node]
-    if list(wanted) != list_exports(machine):
-        text = "".join(f"{one.directory}\t{one.client}({one.options})\n" for one in wanted)
+    if list(exports) != list_exports(machine):
+        text = "".join(f"{entry.directory}\t{entry.client}({entry.options})\n" for entry in exports)
         stage.machines[node] = machine.with_file(TABLE, text, now=stage.now)
 
 
-def export(stage: MutableWorld, node: str, wanted: NfsExport) -> None:
-    """Export a directory; the options of one that is exported to this client already are replaced."""
+def export(stage: MutableWorld, node: str, entry: NfsExport) -> None:
+    """Add an export, replacing one with the same directory and client."""
     rest = [
-        one
-        for one in list_exports(stage.machines[node])
-        if (one.directory, one.client) != (wanted.directory, wanted.client)
+        other
+        for other in list_exports(stage.machines[node])
+        if (other.directory, other.client) != (entry.directory, entry.client)
     ]
-    set_exports(stage, node, [*rest, wanted])
+    set_exports(stage, node, [*rest, entry])
 
 
 def unexport(stage: MutableWorld, node: str, directory: str, client: str) -> None:
-    """End an export."""
-    rest = [one for one in list_exports(stage.machines[node]) if (one.directory, one.client) != (directory, client)]
+    """Remove an export."""
+    rest = [
+        entry for entry in list_exports(stage.machines[node]) if (entry.directory, entry.client) != (directory, client)
+    ]
     set_exports(stage, node, rest)
 
 
 def is_serving(machine: Machine) -> bool:
-    """Whether the NFS server runs."""
+    """Return whether the NFS server is running."""
     return machine.is_active(SERVER)

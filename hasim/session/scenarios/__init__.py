@@ -1,8 +1,4 @@
-"""Scenarios: the initial worlds of sessions, with servers, installed software and a configuration.
-
-A scenario is a function from a :class:`ScenarioOptions` to a :class:`~hasim.linux.world.World`, registered by name with
-:func:`register_scenario`. The simulation itself brings the world into its initial state.
-"""
+"""Scenarios: registered functions that build a session's initial world from `ScenarioOptions`."""
 
 from hasim.session.scenarios import bare_servers, imported, running_cluster
 from hasim.session.scenarios.options import ScenarioOptions, build_initial_world, register_scenario

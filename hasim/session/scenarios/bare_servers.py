@@ -1,4 +1,4 @@
-"""``build_bare``: servers with Apache, but without cluster software."""
+"""The ``bare`` scenario: servers with Apache but no cluster software."""
 
 from __future__ import annotations
 
@@ -13,39 +13,39 @@ from hasim.pacemaker.world import World
 from hasim.session.scenarios.options import GATEWAY, QNETD_ADDRESS, ScenarioOptions, register_scenario
 
 
-def build_machines(plan: ScenarioOptions) -> dict[str, Machine]:
-    """A server for each node."""
-    hosts = dict(plan.addresses)
-    built = {}
-    for name, address in plan.addresses.items():
-        second = plan.second_addresses.get(name, "")
+def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
+    """Return one machine per node."""
+    hosts = dict(options.addresses)
+    machines = {}
+    for name, address in options.addresses.items():
+        second = options.second_addresses.get(name, "")
         machine = create_bare_server(
-            name, address, plan.dialect, hosts=hosts, gateway=GATEWAY, second=second, now=plan.start
+            name, address, options.dialect, hosts=hosts, gateway=GATEWAY, second=second, now=options.start
         )
         for path in STORAGES:
             machine = with_device(machine, path)
-        built[name] = machine
-    return built
+        machines[name] = machine
+    return machines
 
 
-def build_world(plan: ScenarioOptions, built: dict[str, Machine], time: int = 0) -> World:
-    """A world with these machines switched on; ``time`` is in ms since the session's start."""
-    second = Network(dict(plan.second_addresses), interface=SECOND_INTERFACE) if plan.second_addresses else None
-    hosts = list_hardware_hosts(plan.addresses.values()) | {GATEWAY, QNETD_ADDRESS, *STORAGES.values()}
+def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: int = 0) -> World:
+    """Return a world with these machines. `time` is in milliseconds since the session start."""
+    second = Network(dict(options.second_addresses), interface=SECOND_INTERFACE) if options.second_addresses else None
+    hosts = list_hardware_hosts(options.addresses.values()) | {GATEWAY, QNETD_ADDRESS, *STORAGES.values()}
     return World(
-        start=plan.start,
-        timezone=plan.timezone,
-        dialect=plan.dialect,
-        nodes=plan.nodes,
-        network=Network(dict(plan.addresses), hosts=hosts, second=second),
-        machines=built,
-        stacks={name: NodeStack() for name in plan.nodes},
+        start=options.start,
+        timezone=options.timezone,
+        dialect=options.dialect,
+        nodes=options.nodes,
+        network=Network(dict(options.addresses), hosts=hosts, second=second),
+        machines=machines,
+        stacks={name: NodeStack() for name in options.nodes},
         time=time,
         disks=create_shared_disks(),
     )
 
 
 @register_scenario("bare")
-def build_bare(plan: ScenarioOptions) -> World:
-    """Servers with Apache but without cluster software."""
-    return build_world(plan, build_machines(plan))
+def build_bare(options: ScenarioOptions) -> World:
+    """Build the ``bare`` scenario."""
+    return build_world(options, build_machines(options))

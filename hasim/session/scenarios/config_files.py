@@ -1,4 +1,4 @@
-"""Configuration files that scenarios put on their servers."""
+"""Configuration files and the tutorial's cluster configuration, as the scenarios install them."""
 
 from __future__ import annotations
 
@@ -86,10 +86,9 @@ def format_corosync_conf(
     cluster_name: str = CLUSTER_NAME,
     second: Mapping[str, str] | None = None,
 ) -> str:
-    """The corosync.conf of a scenario with running daemons: multicast in dialect 1.1, else with a nodelist.
+    """Return a corosync.conf: multicast for Corosync 2, otherwise with a nodelist.
 
-    With "" for `cluster_name`, the file has no such key. ``second`` are the nodes' addresses in a second network, for a
-    second ring or link.
+    An empty `cluster_name` is omitted. `second` has the addresses for a second ring or link.
     """
     if dialect.has_corosync_2:
         totem = _TOTEM_MULTICAST
@@ -100,8 +99,8 @@ def format_corosync_conf(
     nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
     nodelist = f"nodelist {{\n{nodes}}}\n"
     system = "system {\n        move_to_root_cgroup: no\n}\n"
-    named = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
-    totem = _TOTEM_NODELIST % named
+    name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
+    totem = _TOTEM_NODELIST % name_line
     if second:
         totem = totem.replace("transport: udp", "transport: knet")
     return "\n".join((totem, nodelist, _LOGGING % "no", _format_quorum(len(addresses)), system))
@@ -114,9 +113,9 @@ def _format_node(name: str, address: str, second: str) -> str:
 
 
 def _format_quorum(count: int) -> str:
-    """The quorum section: one vote for each node, and ``two_node`` for two nodes."""
-    two = "        two_node: 1\n" if count == 2 else ""
-    return f"quorum {{\n        provider: corosync_votequorum\n        expected_votes: {count}\n{two}}}\n"
+    """Return the quorum section for this number of nodes."""
+    two_node = "        two_node: 1\n" if count == 2 else ""
+    return f"quorum {{\n        provider: corosync_votequorum\n        expected_votes: {count}\n{two_node}}}\n"
 
 
 TUTORIAL_CONFIG = """\

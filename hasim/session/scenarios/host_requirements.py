@@ -1,4 +1,4 @@
-"""What a user's own configuration needs on its servers, read from the configuration alone."""
+"""Derivation of the software, addresses and hosts that an imported configuration requires."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from hasim.pacemaker.primitives import list_primitives
 SOFTWARE_FENCE_AGENTS: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
 """Fence agents that need no hardware."""
 SBD_FENCE_AGENTS: Final = frozenset({"stonith:external/sbd", "stonith:fence_sbd", "stonith:fence_watchdog"})
-"""Fence agents that need SBD, which the servers get."""
+"""Fence agents that need SBD, which is then set up on the servers."""
 
 APACHE: Final = "ocf:heartbeat:apache"
 APACHE_FILE: Final = "/etc/httpd/conf/httpd.conf"
@@ -40,7 +40,7 @@ DEFAULT_PREFIX: Final = 24
 
 @dataclass(frozen=True, slots=True)
 class VirtualIp:
-    """A floating address, its network, and the interface that it must be on ("" for any)."""
+    """A virtual IP address, its network, and its interface (empty for any)."""
 
     ip: IPv4Address
     network: IPv4Network
@@ -48,26 +48,32 @@ class VirtualIp:
 
 
 def get_agent_name(primitive: Element) -> str:
-    """The full name of a primitive's agent."""
+    """Return the ``class:provider:type`` name of a primitive's agent."""
     return format_agent_name(primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
 
 
 def list_parameter_values(primitive: Element, *names: str) -> list[str]:
-    """All values of a primitive's parameters with these names; there can be several if rules select them."""
+    """Return all values of these parameters; rules can select among several."""
     pairs = [pair for block in primitive.all("instance_attributes") for pair in block.all("nvpair")]
     return [(pair.get("value") or "").strip() for pair in pairs if pair.get("name") in names]
 
 
 class HostRequirements:
-    """What one configuration needs on its servers."""
+    """The requirements of a configuration on its servers."""
 
     def __init__(self, cib: Cib) -> None:
-        self.primitives = [one for one in list_primitives(cib) if one.get("class") and one.get("type")]
+        self.primitives = [
+            primitive for primitive in list_primitives(cib) if primitive.get("class") and primitive.get("type")
+        ]
 
     @cached_property
     def stub_agents(self) -> frozenset[str]:
-        """The agents that a stand-in has to replace."""
-        return frozenset(get_agent_name(one) for one in self.primitives if not self._is_simulated(get_agent_name(one)))
+        """The agents that must be replaced by stubs."""
+        return frozenset(
+            get_agent_name(primitive)
+            for primitive in self.primitives
+            if not self._is_simulated(get_agent_name(primitive))
+        )
 
     def _is_simulated(self, agent: str) -> bool:
         kind, _, name = agent.partition(":")
@@ -76,82 +82,90 @@ class HostRequirements:
         if kind == "lsb":
             return UNIT_NAME.fullmatch(name) is not None
         if agent in ADDRESS_AGENTS:
-            return all(_parse_virtual_ips(one) is not None for one in self._select_by_agent(agent))
+            return all(_parse_virtual_ips(primitive) is not None for primitive in self._select_by_agent(agent))
         if agent == APACHE:
-            return all(_is_default_apache(one) for one in self._select_by_agent(agent))
-        known = list_agents().get(agent)
-        return agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS or (known is not None and known.fits_any_server)
+            return all(_is_default_apache(primitive) for primitive in self._select_by_agent(agent))
+        registered_agent = list_agents().get(agent)
+        return agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS or (
+            registered_agent is not None and registered_agent.fits_any_server
+        )
 
     def _select_by_agent(self, *agents: str) -> Iterator[Element]:
-        return (one for one in self.primitives if get_agent_name(one) in agents)
+        return (primitive for primitive in self.primitives if get_agent_name(primitive) in agents)
 
     def list_service_names(self, *classes: str) -> list[str]:
-        """The names of the systemd units or init scripts that are resources, without those that have a stand-in."""
-        chosen = (one for one in self.primitives if one.get("class") in classes)
-        return sorted({one.get("type") or "" for one in chosen if get_agent_name(one) not in self.stub_agents})
+        """Return the units or init scripts of these resource classes, except those replaced by stubs."""
+        services = (primitive for primitive in self.primitives if primitive.get("class") in classes)
+        return sorted(
+            {service.get("type") or "" for service in services if get_agent_name(service) not in self.stub_agents}
+        )
 
     @cached_property
     def virtual_ips(self) -> list[VirtualIp]:
-        """The floating addresses."""
+        """The addresses of the IPaddr and IPaddr2 resources."""
         agents = ADDRESS_AGENTS - self.stub_agents
-        return [found for one in self._select_by_agent(*agents) for found in _parse_virtual_ips(one) or ()]
+        return [
+            address for primitive in self._select_by_agent(*agents) for address in _parse_virtual_ips(primitive) or ()
+        ]
 
     @cached_property
     def connections(self) -> dict[str, tuple[str, str]]:
-        """Where each Pacemaker Remote node is looked for: an address or a name, and a port ("" for the usual ones)."""
-        found = {}
-        for one in self._select_by_agent("ocf:pacemaker:remote"):
-            found[one.id] = (
-                next(iter(list_parameter_values(one, "server", "addr")), ""),
-                next(iter(list_parameter_values(one, "port")), ""),
+        """The (server, port) of each remote connection; an empty value means the default."""
+        endpoints = {}
+        for primitive in self._select_by_agent("ocf:pacemaker:remote"):
+            endpoints[primitive.id] = (
+                next(iter(list_parameter_values(primitive, "server", "addr")), ""),
+                next(iter(list_parameter_values(primitive, "port")), ""),
             )
-        return found
+        return endpoints
 
     @cached_property
     def hosts(self) -> frozenset[str]:
-        """The other hosts on the network: those that are pinged, and fence devices with an address."""
+        """The ping targets and the addresses of fence devices."""
         pinged = (
             word
-            for one in self._select_by_agent(PING)
-            for text in list_parameter_values(one, "host_list")
+            for primitive in self._select_by_agent(PING)
+            for text in list_parameter_values(primitive, "host_list")
             for word in text.split()
         )
-        fences = (one for one in self.primitives if one.get("class") == "stonith")
-        devices = (text for one in fences for text in list_parameter_values(one, "ip", "ipaddr"))
+        fences = (primitive for primitive in self.primitives if primitive.get("class") == "stonith")
+        devices = (text for device in fences for text in list_parameter_values(device, "ip", "ipaddr"))
         return frozenset({*pinged, *devices} - {""})
 
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
-    """The addresses of an IPaddr2 resource; None if hasim does not support one of them (IPv6, or a name)."""
+    """Return the addresses of an IPaddr2 resource, or None if one is not an IPv4 address."""
     nic = next(iter(list_parameter_values(primitive, "nic")), "")
     mask = next(iter(list_parameter_values(primitive, "cidr_netmask", "netmask")), "")
-    found = []
+    addresses = []
     for text in list_parameter_values(primitive, "ip"):
         try:
             ip = IPv4Address(text)
             network = IPv4Network(f"{text}/{mask or DEFAULT_PREFIX}", strict=False)
         except ValueError:
             return None
-        found.append(VirtualIp(ip, network, nic))
-    return found
+        addresses.append(VirtualIp(ip, network, nic))
+    return addresses
 
 
 def _is_default_apache(primitive: Element) -> bool:
-    """Whether the resource uses Apache as it is configured on the simulated servers."""
+    """Return whether the resource matches the Apache setup of the simulated servers."""
     files = list_parameter_values(primitive, "configfile")
     urls = list_parameter_values(primitive, "statusurl")
-    own = list_parameter_values(primitive, "httpd", "envfiles", "options", "port", "testurl", "testregex", "use_ipv6")
-    return all(each == APACHE_FILE for each in files) and all(map(APACHE_STATUS.fullmatch, urls)) and not own
+    custom = list_parameter_values(
+        primitive, "httpd", "envfiles", "options", "port", "testurl", "testregex", "use_ipv6"
+    )
+    return all(path == APACHE_FILE for path in files) and all(map(APACHE_STATUS.fullmatch, urls)) and not custom
 
 
 def find_addresses(cib: Cib) -> frozenset[str]:
-    """All IPv4 addresses in a configuration."""
+    """Return all IPv4 addresses in a configuration."""
     pairs = (element.get("value") or "" for element in cib.configuration.walk() if element.tag == "nvpair")
     return frozenset(word for text in pairs for word in re.findall(r"\d+\.\d+\.\d+\.\d+", text))
 
 
 def read_cluster_name(cib: Cib) -> str:
-    """The cluster's name from its properties; "" if there is none, or none that corosync.conf can have."""
+    """Return the ``cluster-name`` property, or "" if it is unset or invalid in corosync.conf."""
     pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
     name = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "cluster-name"), "")
     return name if re.fullmatch(r"[\w.-]+", name) else ""

@@ -1,9 +1,8 @@
-"""``build_imported``: servers that are made to fit a user's own configuration, which then runs on them.
+"""The ``own`` scenario: servers built to fit an imported configuration.
 
-The servers have the configuration's node names, an interface in the network of every floating address, the packages
-with its agents, and the units and init scripts that are resources; the hosts that it pings answer. A stand-in replaces
-agents that hasim does not model or that need more on their servers; :class:`~hasim.session.scenarios.host_requirements.HostRequirements` finds
-these.
+The servers get the configured node names, an interface for each virtual IP address, the packages that provide the
+agents, and the systemd units and init scripts used as resources. Agents that cannot be simulated are replaced by
+stubs.
 """
 
 from __future__ import annotations
@@ -36,36 +35,39 @@ PROGRAM_TEXT = "#!/bin/sh\n# a stand-in: runs on and does nothing\n"
 
 
 @register_scenario("own")
-def build_imported(plan: ScenarioOptions) -> World:
-    """Run the configuration from the head on servers that fit it. Raises ValueError if the head has none.
-
-    If the CIB has a status, the cluster continues from it; if not, the configuration is committed and the cluster
-    settles.
-    """
-    if plan.cib is None:
+def build_imported(options: ScenarioOptions) -> World:
+    """Run the header's CIB on suitable servers, resuming from its status if it has one."""
+    if options.cib is None:
         raise ValueError('the scenario "own" needs a "cib"')
-    needs, status = HostRequirements(plan.cib), unpack_recorded_status(plan.cib, plan.start)
-    world = start_cluster(plan, find_recorded_dc(status) if status is not None else "", infer_sbd_setup(plan.cib))
-    taken = set(find_addresses(plan.cib)) | set(plan.addresses.values())
+    requirements, status = HostRequirements(options.cib), unpack_recorded_status(options.cib, options.start)
+    world = start_cluster(options, find_recorded_dc(status) if status is not None else "", infer_sbd_setup(options.cib))
+    reserved = set(find_addresses(options.cib)) | set(options.addresses.values())
     machines = {
-        name: _set_pacemaker_release(_meet_requirements(machine, needs, taken, plan.start), plan.cib)
+        name: _set_pacemaker_release(_meet_requirements(machine, requirements, reserved, options.start), options.cib)
         for name, machine in world.machines.items()
     }
-    machines = _configure_remote_addresses(machines, needs, plan.start)
+    machines = _configure_remote_addresses(machines, requirements, options.start)
     stacks = {
-        name: _set_remote_port(stack, needs.connections.get(name, ("", ""))[1]) for name, stack in world.stacks.items()
+        name: _set_remote_port(stack, requirements.connections.get(name, ("", ""))[1])
+        for name, stack in world.stacks.items()
     }
-    network = replace(world.network, hosts=world.network.hosts | needs.hosts)
-    fit = replace(world, machines=machines, stacks=stacks, network=network, stub_agents=needs.stub_agents)
-    return apply_initial_config(fit, plan, "") if status is None else restore_status(fit, plan.cib, status)
+    network = replace(world.network, hosts=world.network.hosts | requirements.hosts)
+    provisioned = replace(
+        world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
+    )
+    return (
+        apply_initial_config(provisioned, options, "")
+        if status is None
+        else restore_status(provisioned, options.cib, status)
+    )
 
 
 def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
-    """The machine with the release of Pacemaker that the configuration names; without one, only its series is known."""
+    """Set the installed Pacemaker version to the CIB's ``dc-version``, or else to the dialect."""
     pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
-    named = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "dc-version"), "")
-    found = re.match(r"\d+\.\d+\.\d+", named)
-    release = found[0] if found is not None else str(machine.dialect)
+    dc_version = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "dc-version"), "")
+    match = re.match(r"\d+\.\d+\.\d+", dc_version)
+    release = match[0] if match is not None else str(machine.dialect)
     packages = {
         name: re.sub(r"^[\d.]+", release, version) if name.startswith("pacemaker") else version
         for name, version in machine.packages.items()
@@ -73,27 +75,27 @@ def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
     return replace(machine, packages=packages)
 
 
-def _meet_requirements(machine: Machine, needs: HostRequirements, taken: set[str], now: float) -> Machine:
-    machine = _install_agents(machine, needs, now)
-    for agent in sorted(needs.stub_agents):
-        named = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
-        path = get_agent_path("ocf", named[1], named[2]) if named is not None else None
+def _meet_requirements(machine: Machine, requirements: HostRequirements, reserved: set[str], now: float) -> Machine:
+    machine = _install_agents(machine, requirements, now)
+    for agent in sorted(requirements.stub_agents):
+        match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
+        path = get_agent_path("ocf", match[1], match[2]) if match is not None else None
         if path is not None and machine.find_file(path) is None:
             machine = machine.with_file(path, AGENT_TEXT, now=now, mode=0o755)
-    for name in needs.list_service_names("systemd", "service"):
+    for name in requirements.list_service_names("systemd", "service"):
         machine = _add_unit(machine, name, now)
-    for name in needs.list_service_names("lsb"):
+    for name in requirements.list_service_names("lsb"):
         machine = machine.with_file(f"/etc/init.d/{name}", SCRIPT_TEXT, now=now, mode=0o755)
-    for address in needs.virtual_ips:
-        machine = _ensure_interface(machine, address, taken)
+    for address in requirements.virtual_ips:
+        machine = _ensure_interface(machine, address, reserved)
     return reload_unit_files(machine)
 
 
 def _configure_remote_addresses(
-    machines: dict[str, Machine], needs: HostRequirements, now: float
+    machines: dict[str, Machine], requirements: HostRequirements, now: float
 ) -> dict[str, Machine]:
-    """Have each Pacemaker Remote node listen where its connection looks for it."""
-    for name, (server, port) in needs.connections.items():
+    """Give each remote node the address and port that its connection resource expects."""
+    for name, (server, port) in requirements.connections.items():
         machine = machines[name]
         if is_address(server) and server not in machine.addresses:
             nic = machine.interfaces[-1].name
@@ -102,30 +104,31 @@ def _configure_remote_addresses(
             machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={port}\n", now=now)
         machines[name] = machine
         if server and not is_address(server) and server != name:
-            known = f"{machine.addresses[0]} {server}\n"
-            machines = {one: each.append_to_file("/etc/hosts", known, now=now) for one, each in machines.items()}
+            hosts_line = f"{machine.addresses[0]} {server}\n"
+            machines = {node: host.append_to_file("/etc/hosts", hosts_line, now=now) for node, host in machines.items()}
     return machines
 
 
 def _set_remote_port(stack: NodeStack, port: str) -> NodeStack:
-    """The software of a node whose pacemaker-remoted listens on a port of its own."""
+    """Make pacemaker-remoted listen on a custom port."""
     if stack.remoted is None or not port.isdecimal():
         return stack
     return replace(stack, remoted=replace(stack.remoted, port=int(port)))
 
 
-def _install_agents(machine: Machine, needs: HostRequirements, now: float) -> Machine:
-    """Install the packages with those agents that the cluster software does not include, such as DRBD's."""
+def _install_agents(machine: Machine, requirements: HostRequirements, now: float) -> Machine:
+    """Install the packages that provide missing agents, such as DRBD's."""
     files = {
-        get_agent_path(*(one.get(name) or "" for name in ("class", "provider", "type"))) for one in needs.primitives
+        get_agent_path(*(primitive.get(name) or "" for name in ("class", "provider", "type")))
+        for primitive in requirements.primitives
     }
     missing = {path for path in files if path and machine.find_file(path) is None}
-    wanted = [package.name for package in get_catalog(machine.dialect) if missing.intersection(package.programs)]
-    return install(machine, sorted(set(wanted)), now) if wanted else machine
+    packages = [package.name for package in get_catalog(machine.dialect) if missing.intersection(package.programs)]
+    return install(machine, sorted(set(packages)), now) if packages else machine
 
 
 def _add_unit(machine: Machine, name: str, now: float) -> Machine:
-    """Add a systemd unit of that name, unless there is one."""
+    """Add a stub systemd unit unless the unit exists."""
     unit = normalize_unit_name(name)
     if machine.find_file(f"{VENDOR}/{unit}") is not None:
         return machine
@@ -135,32 +138,32 @@ def _add_unit(machine: Machine, name: str, now: float) -> Machine:
     return machine.with_file(f"{VENDOR}/{unit}", UNIT_TEXT.format(name=name, program=program), now=now)
 
 
-def _ensure_interface(machine: Machine, floating: VirtualIp, taken: set[str]) -> Machine:
-    """Add an interface that can have a floating address, unless there is one."""
-    if floating.nic:
-        if machine.find_interface(floating.nic) is None:
-            return _add_interface(machine, floating.nic, ())
+def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:
+    """Add an interface that can hold a virtual IP address unless one exists."""
+    if virtual_ip.nic:
+        if machine.find_interface(virtual_ip.nic) is None:
+            return _add_interface(machine, virtual_ip.nic, ())
         return machine
-    if any(floating.ip in network for network in _list_networks(machine)):
+    if any(virtual_ip.ip in network for network in _list_networks(machine)):
         return machine
-    network = floating.network
+    network = virtual_ip.network
     if network.prefixlen > 29:  # too small for the servers' own addresses
-        network = IPv4Network(f"{floating.ip}/24", strict=False)
-    own = _find_free_address(network, taken)
-    taken.add(own)
-    address = InterfaceAddress(own, network.prefixlen, str(network.broadcast_address), permanent=True)
+        network = IPv4Network(f"{virtual_ip.ip}/24", strict=False)
+    host_address = _find_free_address(network, reserved)
+    reserved.add(host_address)
+    address = InterfaceAddress(host_address, network.prefixlen, str(network.broadcast_address), permanent=True)
     return _add_interface(machine, f"ens{33 + len(machine.interfaces) - 1}", (address,))
 
 
 def _list_networks(machine: Machine) -> Iterable[IPv4Network]:
-    own = (address for interface in machine.interfaces for address in interface.addresses if address.permanent)
-    return [IPv4Network(f"{address.ip}/{address.prefix}", strict=False) for address in own]
+    addresses = (address for interface in machine.interfaces for address in interface.addresses if address.permanent)
+    return [IPv4Network(f"{address.ip}/{address.prefix}", strict=False) for address in addresses]
 
 
-def _find_free_address(network: IPv4Network, taken: set[str]) -> str:
-    """The highest address of a network that is not taken."""
+def _find_free_address(network: IPv4Network, reserved: set[str]) -> str:
+    """Return the highest unreserved host address of a network."""
     number = int(network.broadcast_address) - 1
-    while str(IPv4Address(number)) in taken:
+    while str(IPv4Address(number)) in reserved:
         number -= 1
     return str(IPv4Address(number))
 

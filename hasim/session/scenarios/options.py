@@ -1,4 +1,4 @@
-"""Checks the head of a session and creates the initial world that it describes."""
+"""Validation of session headers, and the scenario registry."""
 
 from __future__ import annotations
 
@@ -27,20 +27,17 @@ MAX_NODES = 16
 FIRST_YEAR, LAST_YEAR = 1971, 2200
 FIRST_HOST = 201
 VIRTUAL_ADDRESS = "192.168.0.203"
-"""The tutorial's floating address, which no server has as its own."""
+"""The tutorial's virtual IP address, which is never assigned to a machine."""
 GATEWAY = "192.168.0.1"
 NON_MEMBER_TYPES = ("remote", "ping")
 """Types of nodes that are not members of the cluster."""
 QNETD_ADDRESS = "192.168.0.252"
-"""A host outside the cluster that runs corosync-qnetd, for users who configure a quorum device."""
+"""A host outside the cluster that runs corosync-qnetd."""
 
 
 @dataclass(frozen=True, slots=True)
 class ScenarioOptions:
-    """The input of a scenario: ``start`` in epoch seconds, ``addresses`` by node name, and perhaps a configuration.
-
-    ``remotes`` are those machines that are no members of the cluster, but can be its Pacemaker Remote nodes.
-    """
+    """A validated session header. `start` is in epoch seconds; `remotes` are machines for Pacemaker Remote."""
 
     scenario: str
     dialect: Dialect
@@ -56,13 +53,13 @@ class ScenarioOptions:
 
     @property
     def second_addresses(self) -> dict[str, str]:
-        """The members' addresses in the second network; none without one."""
+        """The members' addresses on the second network, if there is one."""
         names = self.members if self.links > 1 else ()
         return {name: self.addresses[name].replace("192.168.0.", "192.168.1.") for name in names}
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """The names of the nodes, in order."""
+        """The names of all machines."""
         return tuple(self.addresses)
 
     @property
@@ -76,7 +73,7 @@ _builders: dict[str, ScenarioBuilder] = {}
 
 
 def register_scenario(name: str) -> Callable[[ScenarioBuilder], ScenarioBuilder]:
-    """Register a scenario's function under this name."""
+    """Return a decorator that registers a scenario builder."""
 
     def register(builder: ScenarioBuilder) -> ScenarioBuilder:
         _builders[name] = builder
@@ -85,35 +82,37 @@ def register_scenario(name: str) -> Callable[[ScenarioBuilder], ScenarioBuilder]
     return register
 
 
-def build_initial_world(head: Mapping[str, Any]) -> World:
-    """Create the initial world for a session's head. Raises ValueError or CibError with a one-line message."""
-    plan = parse_header(head)
-    return start_client(_builders[plan.scenario](plan))
+def build_initial_world(header: Mapping[str, Any]) -> World:
+    """Build the world that a header describes. Raises ValueError or CibError."""
+    options = parse_header(header)
+    return start_client(_builders[options.scenario](options))
 
 
-def parse_header(head: Mapping[str, Any]) -> ScenarioOptions:
-    """Check a head's options and fill in the defaults."""
-    name = _parse_text(head, "scenario", "tutorial")
-    lang = _parse_text(head, "lang", "en")
+def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:
+    """Validate a header and apply the defaults."""
+    name = _parse_text(header, "scenario", "tutorial")
+    lang = _parse_text(header, "lang", "en")
     check_name("language", lang, LANGUAGES, "en")
     check_name("scenario", name, sorted(_builders), lang)
-    dialect = Dialect.parse(str(head.get("dialect") or Dialect.V2_1))
-    timezone = _parse_text(head, "timezone", DEFAULT_ZONE)
-    cib = Cib.parse(_parse_text(head, "cib", "")) if head.get("cib") else None
+    dialect = Dialect.parse(str(header.get("dialect") or Dialect.V2_1))
+    timezone = _parse_text(header, "timezone", DEFAULT_ZONE)
+    cib = Cib.parse(_parse_text(header, "cib", "")) if header.get("cib") else None
     recorded = _read_recorded_time(cib) if cib is not None and name == "own" else DEFAULT_START
-    start = _parse_start(_parse_text(head, "start", recorded), timezone)
-    nodes = head.get("nodes")
-    taken = find_addresses(cib) if cib is not None and name == "own" else frozenset()
-    needed = list_remote_nodes(cib) if cib is not None and name == "own" else ()
-    remotes = tuple(dict.fromkeys((*_parse_names(head.get("remotes") or (), "remotes"), *needed)))
+    start = _parse_start(_parse_text(header, "start", recorded), timezone)
+    nodes = header.get("nodes")
+    reserved = find_addresses(cib) if cib is not None and name == "own" else frozenset()
+    configured_remotes = list_remote_nodes(cib) if cib is not None and name == "own" else ()
+    remotes = tuple(dict.fromkeys((*_parse_names(header.get("remotes") or (), "remotes"), *configured_remotes)))
     members = _list_members(cib) if nodes is None and cib is not None else nodes
-    addresses = _assign_addresses(_parse_names(DEFAULT_NODES if members is None else members, "nodes"), remotes, taken)
-    links = head.get("links", 1)
+    addresses = _assign_addresses(
+        _parse_names(DEFAULT_NODES if members is None else members, "nodes"), remotes, reserved
+    )
+    links = header.get("links", 1)
     if links not in (1, 2):
         raise ValueError(f"links must be 1 or 2, the number of networks between the machines, not {links!r}")
-    configure = _parse_text(head, "configure", "")
-    plan = ScenarioOptions(name, dialect, start, timezone, addresses, cib, configure, remotes=remotes, links=links)
-    return replace(plan, cluster_name=read_cluster_name(cib)) if cib is not None and name == "own" else plan
+    configure = _parse_text(header, "configure", "")
+    options = ScenarioOptions(name, dialect, start, timezone, addresses, cib, configure, remotes=remotes, links=links)
+    return replace(options, cluster_name=read_cluster_name(cib)) if cib is not None and name == "own" else options
 
 
 def validate_nodes(nodes: object) -> tuple[str, ...]:
@@ -122,18 +121,18 @@ def validate_nodes(nodes: object) -> tuple[str, ...]:
 
 
 def _list_members(cib: Cib) -> list[str] | None:
-    """The names of the cluster nodes in a configuration; None if it has none."""
-    names = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in NON_MEMBER_TYPES]
+    """Return the names of the configured cluster nodes, or None if there are none."""
+    names = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in NON_MEMBER_TYPES]
     return names or None
 
 
 def list_remote_nodes(cib: Cib) -> tuple[str, ...]:
-    """The names of the Pacemaker Remote nodes that a configuration connects to."""
-    return tuple(dict.fromkeys(one.id for one in list_primitives(cib) if is_connection(one)))
+    """Return the names of the configured Pacemaker Remote nodes."""
+    return tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib) if is_connection(primitive)))
 
 
-def _parse_text(head: Mapping[str, Any], name: str, default: str) -> str:
-    value = head.get(name)
+def _parse_text(header: Mapping[str, Any], name: str, default: str) -> str:
+    value = header.get(name)
     if value is None:
         return default
     if not isinstance(value, str):
@@ -144,43 +143,43 @@ def _parse_text(head: Mapping[str, Any], name: str, default: str) -> str:
 
 
 def _read_recorded_time(cib: Cib) -> str:
-    """The time at which a status was recorded, which is when a cluster continues from it."""
-    moment = datetime.fromtimestamp(read_timestamp(cib), UTC)
-    return moment.isoformat() if FIRST_YEAR <= moment.year < LAST_YEAR else DEFAULT_START
+    """Return the time of the recorded status in ISO format, or the default start if it is out of range."""
+    recorded = datetime.fromtimestamp(read_timestamp(cib), UTC)
+    return recorded.isoformat() if FIRST_YEAR <= recorded.year < LAST_YEAR else DEFAULT_START
 
 
 def _parse_start(text: str, timezone: str) -> int:
     try:
-        moment = datetime.fromisoformat(text)
+        start = datetime.fromisoformat(text)
     except ValueError:
         raise ValueError(f"start is not an ISO time: {text!r}") from None
-    if moment.tzinfo is None:
-        moment = moment.replace(tzinfo=get_timezone(timezone))
+    if start.tzinfo is None:
+        start = start.replace(tzinfo=get_timezone(timezone))
     get_timezone(timezone)
-    if not FIRST_YEAR <= moment.year < LAST_YEAR:
+    if not FIRST_YEAR <= start.year < LAST_YEAR:
         raise ValueError(f"start must be a time from {FIRST_YEAR} to {LAST_YEAR - 1}: {text!r}")
-    return int(moment.timestamp())
+    return int(start.timestamp())
 
 
-def _parse_names(given: object, what: str) -> tuple[str, ...]:
-    if isinstance(given, str) or not isinstance(given, Sequence):
-        raise ValueError(f"{what} must be a list of names")
-    return tuple(str(name) for name in given)
+def _parse_names(value: object, key: str) -> tuple[str, ...]:
+    if isinstance(value, str) or not isinstance(value, Sequence):
+        raise ValueError(f"{key} must be a list of names")
+    return tuple(str(name) for name in value)
 
 
-def _assign_addresses(members: tuple[str, ...], remotes: tuple[str, ...], taken: frozenset[str]) -> dict[str, str]:
-    texts = (*members, *remotes)
-    if not members or len(texts) > MAX_NODES:
+def _assign_addresses(members: tuple[str, ...], remotes: tuple[str, ...], reserved: frozenset[str]) -> dict[str, str]:
+    names = (*members, *remotes)
+    if not members or len(names) > MAX_NODES:
         raise ValueError(f"nodes must be a list of 1 to {MAX_NODES} names")
-    if any(not is_host_name(name) for name in texts) or len(set(texts)) != len(texts):
-        raise ValueError(f"nodes must be different plain host names, not {', '.join(map(repr, texts))}")
+    if any(not is_host_name(name) for name in names) or len(set(names)) != len(names):
+        raise ValueError(f"nodes must be different plain host names, not {', '.join(map(repr, names))}")
     hosts = (f"192.168.0.{number}" for number in range(FIRST_HOST, 255))
-    free = (address for address in hosts if address not in {VIRTUAL_ADDRESS, *taken})
-    return dict(zip(texts, free, strict=False))
+    free = (address for address in hosts if address not in {VIRTUAL_ADDRESS, *reserved})
+    return dict(zip(names, free, strict=False))
 
 
 def is_encodable(text: str) -> bool:
-    """Whether a text can be written to a file; a single UTF-16 surrogate cannot."""
+    """Return whether a text is free of lone surrogates."""
     try:
         text.encode()
     except UnicodeEncodeError:
@@ -189,5 +188,5 @@ def is_encodable(text: str) -> bool:
 
 
 def is_host_name(name: str) -> bool:
-    """Whether a simulated machine can have that name."""
+    """Return whether a name is valid for a simulated machine."""
     return re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.-]*", name) is not None

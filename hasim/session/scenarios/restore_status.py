@@ -1,8 +1,8 @@
-"""Creates a cluster that continues from a recorded status.
+"""Restoration of a running cluster from the status section of a CIB.
 
-What ran is running, what had failed is failed, and nodes that were down are down. First, servers with an empty cluster
-are brought into this state. Then they get the configuration and its histories in one moment, as if they had always had
-them. From there on the scheduler decides as usual.
+The resources are first started on a cluster with an empty configuration. The configuration and the operation
+histories
+are then installed atomically, after which the scheduler takes over.
 """
 
 from __future__ import annotations
@@ -44,57 +44,67 @@ from hasim.session.scenarios.running_cluster import adopt_config, commit_config,
 DAEMON_ATTRIBUTES = ("#feature-set", "shutdown")
 """Transient attributes that the daemons of the simulated cluster set themselves."""
 START_DEADLINE_MS = -60_000
-"""The time (ms) by which all resources have to run; agents that are still waiting then are abandoned."""
+"""The simulation time after which agents that are still starting are abandoned."""
 LOSS_MARGIN_MS = 20
-"""Ms between the moment at which the loss of a node is recorded and the start of the session."""
+"""The delay between the detection of a lost node and the session start."""
 
 
 def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
-    """The cluster with its recorded status; None if no node was online."""
+    """Unpack a CIB; return None if no node was online."""
     cluster = unpack_cluster(cib, now)
     return cluster if any(node.online for node in cluster.nodes) else None
 
 
 def find_recorded_dc(cluster: WorkingSet) -> str:
-    """The name of the recorded DC; "" if none was online."""
+    """Return the name of the recorded DC, or "" if it was not online."""
     return next((node.name for node in cluster.nodes if node.id == cluster.dc_uuid and node.online), "")
 
 
 def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
-    """The world at the start of a session, with configuration and state from `cib`; `cluster` is the same, unpacked."""
+    """Return `world` in the state recorded in `cib`, of which `cluster` is the unpacked form."""
     stage = MutableCluster(world)
-    places = [_RecordedInstance(each, each.resource) for each in cluster.histories if each.resource is not None]
-    places = [each for each in _filter_installed(places) if each.node.name in stage.nodes or each.node.is_guest]
+    instances = [
+        _RecordedInstance(instance, instance.resource)
+        for instance in cluster.histories
+        if instance.resource is not None
+    ]
+    instances = [
+        instance
+        for instance in _filter_installed(instances)
+        if instance.node.name in stage.nodes or instance.node.is_guest
+    ]
     lost = [node.name for node in cluster.nodes if node.name in stage.nodes and node.unclean and not node.online]
     for node in cluster.nodes:
         if node.name in stage.nodes and not node.online and node.name not in lost:
             shut_down(stage, node.name, again=False)
     settle(stage)
-    for place in places:
-        _restore_ping_losses(stage, place)
-    _run_operations(stage, "stop", [each for each in places if not each.is_active])  # also what started at boot
-    active = [each for each in places if each.is_active]
-    _run_operations(stage, "start", [each for each in active if not each.is_connection])
+    for instance in instances:
+        _restore_ping_losses(stage, instance)
     _run_operations(
-        stage, "start", [each for each in active if each.is_connection]
+        stage, "stop", [instance for instance in instances if not instance.is_active]
+    )  # including services that started at boot
+    active = [instance for instance in instances if instance.is_active]
+    _run_operations(stage, "start", [instance for instance in active if not instance.is_connection])
+    _run_operations(
+        stage, "start", [instance for instance in active if instance.is_connection]
     )  # a guest boots with the resource that launches it
-    _run_operations(stage, "start", [each for each in active if each.node.is_guest])
-    _run_operations(stage, "promote", [each for each in places if each.is_promoted])
+    _run_operations(stage, "start", [instance for instance in active if instance.node.is_guest])
+    _run_operations(stage, "promote", [instance for instance in instances if instance.is_promoted])
     settle(stage)
     _restore_lost_nodes(stage, lost)
     stage.run_until(0)
     _restore_quorum(stage, cib)
     stage.imported_status = ImportedStatus(
-        dict(_find_persistent_failures(places)), _read_promotion_scores(cluster, places)
+        dict(_find_persistent_failures(instances)), _read_promotion_scores(cluster, instances)
     )
-    _restore_daemon_state(stage, cib, places)
+    _restore_daemon_state(stage, cib, instances)
     stage.records.clear()
     return stage.freeze()
 
 
 @dataclass(frozen=True, slots=True)
 class _RecordedInstance:
-    """A resource on a node that has a history of it."""
+    """A resource with its operation history on one node."""
 
     history: ResourceHistory
     resource: Primitive
@@ -105,17 +115,17 @@ class _RecordedInstance:
 
     @property
     def name(self) -> str:
-        """Its name in requests to the executor, which the instances of an anonymous clone share."""
+        """The name in executor requests, which the instances of an anonymous clone share."""
         return self.resource.id if self.resource.unique else self.resource.configured_id
 
     @property
     def operations(self) -> list[HistoryEntry]:
-        """The operations, oldest first, without pending ones, as no result of these will arrive."""
-        return [each for each in self.history.sorted_operations if each.status != PENDING]
+        """The completed operations, oldest first. Pending ones are omitted because no result will arrive."""
+        return [operation for operation in self.history.sorted_operations if operation.status != PENDING]
 
     @property
     def is_active(self) -> bool:
-        """Whether the resource really ran there, according to the status."""
+        """Whether the history shows the resource as running."""
         last = self.history.sorted_operations[-1] if self.history.sorted_operations else None
         if last is None or self.node not in self.resource.active_on:
             return False
@@ -133,12 +143,14 @@ class _RecordedInstance:
         return self.is_active and self.resource.role is Role.PROMOTED
 
     def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
-        """A request for one of its operations, as the cluster would make it."""
+        """Build the executor request that the cluster would send for an operation."""
         resource = self.resource
         values = operation_parameters(resource, self.node, operation, interval)
         meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
-        known = resource.meta.items()
-        meta |= {f"CRM_meta_{name.replace('-', '_')}": text for name, text in known if name.startswith("remote-")}
+        resource_meta = resource.meta.items()
+        meta |= {
+            f"CRM_meta_{name.replace('-', '_')}": text for name, text in resource_meta if name.startswith("remote-")
+        }
         parameters = {name: text for name, text in values.items() if name not in meta}
         names = resource.agent_class, resource.provider, resource.type
         timeout = int(meta.get("CRM_meta_timeout", "0"))
@@ -146,32 +158,39 @@ class _RecordedInstance:
         return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)
 
 
-def _filter_installed(places: list[_RecordedInstance]) -> list[_RecordedInstance]:
-    """Leave out resources whose agent was missing on every node; the simulated servers have all agents."""
-    lacking = {place.resource.configured_id for place in places}
-    for place in places:
-        if not any(each.rc == NOT_INSTALLED or each.status == MISSING for each in place.operations):
-            lacking.discard(place.resource.configured_id)
-    return [place for place in places if place.resource.configured_id not in lacking]
+def _filter_installed(instances: list[_RecordedInstance]) -> list[_RecordedInstance]:
+    """Drop resources whose agent was missing on every node, since the simulated servers have all agents."""
+    missing = {instance.resource.configured_id for instance in instances}
+    for instance in instances:
+        if not any(operation.rc == NOT_INSTALLED or operation.status == MISSING for operation in instance.operations):
+            missing.discard(instance.resource.configured_id)
+    return [instance for instance in instances if instance.resource.configured_id not in missing]
 
 
-def _restore_ping_losses(stage: MutableCluster, place: _RecordedInstance) -> None:
-    """Make some pinged hosts unreachable, so that as many answer as the node's attribute says."""
-    request = place.build_request("monitor")
-    if not place.is_active or (request.provider, request.type) != ("pacemaker", "ping"):
+def _restore_ping_losses(stage: MutableCluster, instance: _RecordedInstance) -> None:
+    """Make enough ping targets unreachable to reproduce the node's ping attribute."""
+    request = instance.build_request("monitor")
+    if not instance.is_active or (request.provider, request.type) != ("pacemaker", "ping"):
         return
-    found = place.node.attributes.get(request.parameters.get("name", "pingd"), "")
-    worth = request.parameters.get("multiplier", "1")
-    hosts = [each for each in request.parameters.get("host_list", "").split() if each in stage.network.hosts]
-    if found.isdecimal() and worth.isdecimal() and int(worth):
-        for host in hosts[int(found) // int(worth) :]:
-            stage.network = stage.network.block_address(place.node.name, host)
+    value = instance.node.attributes.get(request.parameters.get("name", "pingd"), "")
+    multiplier = request.parameters.get("multiplier", "1")
+    hosts = [host for host in request.parameters.get("host_list", "").split() if host in stage.network.hosts]
+    if value.isdecimal() and multiplier.isdecimal() and int(multiplier):
+        for host in hosts[int(value) // int(multiplier) :]:
+            stage.network = stage.network.block_address(instance.node.name, host)
 
 
-def _run_operations(stage: MutableCluster, operation: str, places: list[_RecordedInstance]) -> None:
-    """Run an operation of all these resources at the same time; the cluster, which is still empty, does not notice."""
-    up = [each for each in places if (found := stage.machines.get(each.node.name)) is not None and found.on]
-    calls = [AgentCall(stage, each.node.name, each.build_request(operation), begun=stage.time) for each in up]
+def _run_operations(stage: MutableCluster, operation: str, instances: list[_RecordedInstance]) -> None:
+    """Run an operation on all instances concurrently, bypassing the cluster."""
+    reachable = [
+        instance
+        for instance in instances
+        if (machine := stage.machines.get(instance.node.name)) is not None and machine.on
+    ]
+    calls = [
+        AgentCall(stage, instance.node.name, instance.build_request(operation), begun=stage.time)
+        for instance in reachable
+    ]
     while calls and stage.time < START_DEADLINE_MS:
         waiting, pause = [], 0
         for call in calls:
@@ -186,7 +205,7 @@ def _run_operations(stage: MutableCluster, operation: str, places: list[_Recorde
 
 
 def _restore_lost_nodes(stage: MutableCluster, names: list[str]) -> None:
-    """Switch nodes off so that the others notice their loss just before the session starts."""
+    """Power nodes off so that their loss is detected just before the session starts."""
     if not names:
         return
     trial = MutableCluster(stage.freeze())
@@ -195,68 +214,73 @@ def _restore_lost_nodes(stage: MutableCluster, names: list[str]) -> None:
 
 
 def _power_off_and_wait(stage: MutableCluster, names: list[str]) -> int:
-    """Switch nodes off, and return how long (ms) it takes until the cluster has recorded it."""
-    begun = stage.time
+    """Power nodes off and return the milliseconds until the cluster records the loss."""
+    start = stage.time
     for name in names:
         power_off(stage, name)
     while any(_is_member(stage, name) for name in names) and stage.time < 0 and stage.step():
         pass
-    return stage.time - begun
+    return stage.time - start
 
 
 def _is_member(stage: MutableCluster, name: str) -> bool:
     states = get_cib(stage, find_first_online(stage)).status.all("node_state")
-    return any(each.get("uname") == name and each.get("join") == "member" for each in states)
+    return any(state.get("uname") == name and state.get("join") == "member" for state in states)
 
 
 def _restore_quorum(stage: MutableCluster, cib: Cib) -> None:
-    """Set quorum as recorded, even if the votes differ here (a quorum device, other expected votes)."""
-    corosync, told = stage.stacks[find_first_online(stage)].corosync, cib.root.get("have-quorum")
-    if corosync is not None and told is not None and corosync.quorate != is_true(told):
+    """Force the recorded quorum state, which may have depended on votes that are not simulated."""
+    corosync, recorded = stage.stacks[find_first_online(stage)].corosync, cib.root.get("have-quorum")
+    if corosync is not None and recorded is not None and corosync.quorate != is_true(recorded):
         for name in corosync.members:
-            set_corosync(stage, name, waiting=not is_true(told))  # as on two nodes that have not seen each other
-        set_expected_votes(stage, corosync.members, corosync.total if is_true(told) else 2 * corosync.total + 1)
+            set_corosync(stage, name, waiting=not is_true(recorded))  # wait_for_all withholds quorum
+        set_expected_votes(stage, corosync.members, corosync.total if is_true(recorded) else 2 * corosync.total + 1)
 
 
 def _find_persistent_failures(
-    places: list[_RecordedInstance],
+    instances: list[_RecordedInstance],
 ) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
-    """The operations that failed and have not succeeded since; these would fail again."""
-    for place in places:
-        for each in place.operations:
-            failed = each.status != 0 or each.rc != max(expected_rc(each), 0)
-            reached = {"start": place.is_active, "stop": not place.is_active, "promote": place.is_promoted}
-            probe = each.operation == "monitor" and each.rc in (0, 7, 8)
-            if failed and not each.interval_ms and not probe and not reached.get(each.operation, False):
-                outcome = ImportedFailure(each.rc, each.status, each.exit_reason, max(each.exec_ms, 0))
-                yield (place.node.name, place.name, each.operation), outcome
+    """Yield the operations that failed and have not succeeded since; they will fail again."""
+    for instance in instances:
+        for operation in instance.operations:
+            failed = operation.status != 0 or operation.rc != max(expected_rc(operation), 0)
+            reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
+            probe = operation.operation == "monitor" and operation.rc in (0, 7, 8)
+            if failed and not operation.interval_ms and not probe and not reached.get(operation.operation, False):
+                outcome = ImportedFailure(
+                    operation.rc, operation.status, operation.exit_reason, max(operation.exec_ms, 0)
+                )
+                yield (instance.node.name, instance.name, operation.operation), outcome
 
 
-def _read_promotion_scores(cluster: WorkingSet, places: list[_RecordedInstance]) -> dict[str, dict[str, str]]:
-    """The promotion scores of all instances that ran, by resource and node."""
-    found: dict[str, dict[str, str]] = {}
-    for place in places:
-        if place.resource.top.promotable and place.is_active:
-            score = place.node.attributes.get(f"master-{place.name}", "")
-            found.setdefault(place.name, {})[place.node.name] = score
-    return found
+def _read_promotion_scores(cluster: WorkingSet, instances: list[_RecordedInstance]) -> dict[str, dict[str, str]]:
+    """Return the promotion scores of active instances by resource and node."""
+    scores: dict[str, dict[str, str]] = {}
+    for instance in instances:
+        if instance.resource.top.promotable and instance.is_active:
+            score = instance.node.attributes.get(f"master-{instance.name}", "")
+            scores.setdefault(instance.name, {})[instance.node.name] = score
+    return scores
 
 
-def _restore_daemon_state(stage: MutableCluster, cib: Cib, places: list[_RecordedInstance]) -> None:
-    """Install the configuration and the state of controllers, executors and attribute daemons in one moment."""
+def _restore_daemon_state(stage: MutableCluster, cib: Cib, instances: list[_RecordedInstance]) -> None:
+    """Install the configuration and the state of the controllers, executors and attribute daemons."""
     first = find_first_online(stage)
     dc = find_dc(stage, first)
     attributes = _merge_attributes(stage, cib)
-    taken = adopt_config(stage, cib)
-    section = taken.status
+    merged = adopt_config(stage, cib)
+    section = merged.status
     for name in stage.machines:
-        own = [each for each in places if each.node.name == name]
-        histories = {each.name: _rename_history(each) for each in sorted(own, key=lambda one: one.is_active)}
-        up = has_controller(stage, name)
+        local = [instance for instance in instances if instance.node.name == name]
+        histories = {
+            instance.name: _rename_history(instance)
+            for instance in sorted(local, key=lambda instance: instance.is_active)
+        }
+        is_up = has_controller(stage, name)
         section, state = _find_node_state(section, cib, name)
-        if up:
-            _resume_operations(stage, name, own)
-        if up and find_router_node(stage, name) == name:
+        if is_up:
+            _resume_operations(stage, name, local)
+        if is_up and find_router_node(stage, name) == name:
             set_controller(stage, name, history=histories)
             daemon = stage.stacks[name].attributes
             if daemon is not None:
@@ -264,79 +288,83 @@ def _restore_daemon_state(stage: MutableCluster, cib: Cib, places: list[_Recorde
         if state is not None:
             section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
             values = (
-                {one: known.values.get(name) for one, known in attributes.items()}
-                if up
+                {key: known.values.get(name) for key, known in attributes.items()}
+                if is_up
                 else _read_transient_attributes(cib, name)
             )
             for attribute, value in values.items():
                 section = status_edits.put_attribute(section, state.id, attribute, value)
     assert dc
-    commit_config(stage, taken.with_section(section))
+    commit_config(stage, merged.with_section(section))
     stage.wake_dormant()
 
 
 def has_controller(stage: MutableCluster, node: str) -> bool:
-    """Whether a controller has operations run on the node."""
+    """Return whether a controller manages the node's resources."""
     host = find_router_node(stage, node)
     return bool(host) and stage.stacks[host].controller is not None
 
 
 def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
-    """A node's state in the present status section; that of a lost Pacemaker Remote node is taken from the record."""
-    found = [each for each in section.all("node_state") if each.get("uname") == name]
-    if found:
-        return section, found[0]
-    old = [each for each in cib.status.all("node_state") if each.get("uname") == name and is_remote(each)]
-    return (section.with_child(old[0].with_children(())), old[0]) if old else (section, None)
+    """Return the status section and a node's state, adding the recorded state of a lost remote node."""
+    current = [state for state in section.all("node_state") if state.get("uname") == name]
+    if current:
+        return section, current[0]
+    recorded = [state for state in cib.status.all("node_state") if state.get("uname") == name and is_remote(state)]
+    return (section.with_child(recorded[0].with_children(())), recorded[0]) if recorded else (section, None)
 
 
-def _resume_operations(stage: MutableCluster, node: str, places: list[_RecordedInstance]) -> None:
-    """Continue the recurring operations, and count call ids on from the recorded ones."""
-    calls = [each.call_id for place in places for each in place.operations]
-    runs = stage.stacks[node].executor
-    if runs is not None:
-        update_stack(stage, node, executor=replace(runs, next_call=max([runs.next_call - 1, *calls]) + 1))
-    for place in places:
-        history, operations = place.history, place.operations
-        if place.node not in place.resource.active_on:
+def _resume_operations(stage: MutableCluster, node: str, instances: list[_RecordedInstance]) -> None:
+    """Resume the recurring operations and continue the recorded call ids."""
+    calls = [operation.call_id for instance in instances for operation in instance.operations]
+    daemon = stage.stacks[node].executor
+    if daemon is not None:
+        update_stack(stage, node, executor=replace(daemon, next_call=max([daemon.next_call - 1, *calls]) + 1))
+    for instance in instances:
+        history, operations = instance.history, instance.operations
+        if instance.node not in instance.resource.active_on:
             continue
-        for each in find_active_recurring(history.sorted_operations, history.start_index, history.stop_index):
-            last = [one for one in operations if one.operation_key == each.operation_key][-1]
-            key = f"0:-1:{max(expected_rc(each), 0)}:{get_controller(stage, find_router_node(stage, node)).uuid}"
-            request = place.build_request(each.operation, each.interval_ms, key, each.call_id)
-            request = replace(request, target=max(expected_rc(each), 0))
+        for operation in find_active_recurring(history.sorted_operations, history.start_index, history.stop_index):
+            last = [entry for entry in operations if entry.operation_key == operation.operation_key][-1]
+            key = f"0:-1:{max(expected_rc(operation), 0)}:{get_controller(stage, find_router_node(stage, node)).uuid}"
+            request = instance.build_request(operation.operation, operation.interval_ms, key, operation.call_id)
+            request = replace(request, target=max(expected_rc(operation), 0))
             executor.resume_recurring(stage, node, request, last.rc, last.status)
 
 
-def _rename_history(place: _RecordedInstance) -> Element:
-    """The history with the resource's name in this cluster, and without pending operations."""
-    old, element = place.history.element.id, place.history.element
+def _rename_history(instance: _RecordedInstance) -> Element:
+    """Return the history under the resource's executor name, without pending operations."""
+    old, element = instance.history.element.id, instance.history.element
     entries = []
-    for each in element.all("lrm_rsc_op"):
-        if each.get("op-status") == str(PENDING):
+    for entry in element.all("lrm_rsc_op"):
+        if entry.get("op-status") == str(PENDING):
             continue
-        names = {one: each.get(one) or "" for one in ("id", "operation_key")}
-        changes = {one: place.name + text.removeprefix(old) for one, text in names.items() if text.startswith(old)}
-        entries.append(each.with_attributes(changes))
-    return element.with_attributes({"id": place.name}).with_children(entries)
+        names = {attribute: entry.get(attribute) or "" for attribute in ("id", "operation_key")}
+        changes = {
+            attribute: instance.name + text.removeprefix(old)
+            for attribute, text in names.items()
+            if text.startswith(old)
+        }
+        entries.append(entry.with_attributes(changes))
+    return element.with_attributes({"id": instance.name}).with_children(entries)
 
 
 def _merge_attributes(stage: MutableCluster, cib: Cib) -> dict[str, TransientAttribute]:
-    """The content of all attribute daemons: their own attributes, and the recorded ones of running nodes."""
+    """Combine the daemons' own attributes with the recorded attributes of running nodes."""
     daemon = stage.stacks[find_first_online(stage)].attributes
-    present = dict(daemon.attributes) if daemon is not None else {}
-    found = {name: present[name] for name in present if name in DAEMON_ATTRIBUTES}
+    current = dict(daemon.attributes) if daemon is not None else {}
+    merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}
     for node in (name for name in stage.machines if has_controller(stage, name)):
         for name, value in _read_transient_attributes(cib, node).items():
-            known = found.get(name, TransientAttribute(present.get(name, TransientAttribute()).delay))
-            found[name] = replace(known, values={**known.values, node: value})
-    return found
+            attribute = merged.get(name, TransientAttribute(current.get(name, TransientAttribute()).delay))
+            merged[name] = replace(attribute, values={**attribute.values, node: value})
+    return merged
 
 
 def _read_transient_attributes(cib: Cib, node: str) -> dict[str, str]:
-    """The recorded transient attributes of a node, except those that its daemons set themselves."""
-    states = [each for each in cib.status.all("node_state") if each.get("uname") == node]
+    """Return a node's recorded transient attributes, except those that the daemons set."""
+    states = [state for state in cib.status.all("node_state") if state.get("uname") == node]
     sections = [state.find("transient_attributes", "instance_attributes") for state in states]
     pairs = [pair for section in sections if section is not None for pair in section.all("nvpair")]
-    found = {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
-    return {name: value for name, value in found.items() if name and name not in DAEMON_ATTRIBUTES}
+    attributes = {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
+    return {name: value for name, value in attributes.items() if name and name not in DAEMON_ATTRIBUTES}

@@ -1,4 +1,4 @@
-"""``two-servers`` and ``build_tutorial``: running cluster software, without and with a configuration."""
+"""The ``two-servers`` and ``tutorial`` scenarios: a running cluster without and with resources."""
 
 from __future__ import annotations
 
@@ -33,23 +33,25 @@ REMOTE_PACKAGES = (REPOSITORY_PACKAGE, "pacemaker-remote", "crmsh", PCS)
 AUTH_KEY = "the cluster and its Pacemaker Remote nodes have this key in common\n"
 DC_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure")
 WARM_UP_MS = 600_000
-"""Ms between the start of the daemons and the start of the session."""
+"""How long the daemons have been running when the session starts."""
 
 
-def _provision(machine: Machine, plan: ScenarioOptions) -> Machine:
+def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     """Install and enable the cluster software, and configure Corosync and Apache."""
-    remote = machine.name in plan.remotes
-    machine = install(machine, REMOTE_PACKAGES, plan.start) if remote else install(machine, now=plan.start)
-    machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=plan.start, mode=0o640)
-    if not remote:
-        conf = format_corosync_conf(plan.dialect, plan.members, plan.cluster_name, plan.second_addresses)
-        machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=plan.start)
-    machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=plan.start)
-    machine = machine.append_to_file("/etc/httpd/conf/httpd.conf", "PidFile /var/run/httpd/httpd.pid\n", now=plan.start)
+    is_remote = machine.name in options.remotes
+    machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
+    machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
+    if not is_remote:
+        conf = format_corosync_conf(options.dialect, options.members, options.cluster_name, options.second_addresses)
+        machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
+    machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=options.start)
+    machine = machine.append_to_file(
+        "/etc/httpd/conf/httpd.conf", "PidFile /var/run/httpd/httpd.pid\n", now=options.start
+    )
     page = f"<html><body>{machine.name}</body></html>\n"
-    machine = machine.with_file("/var/www/html/index.html", page, now=plan.start)
+    machine = machine.with_file("/var/www/html/index.html", page, now=options.start)
     files = machine.files
-    for unit in ("pacemaker_remote",) if remote else ENABLED_UNITS:
+    for unit in ("pacemaker_remote",) if is_remote else ENABLED_UNITS:
         link = f"/etc/systemd/system/multi-user.target.wants/{unit}.service"
         if files.find(link, follow=False) is None:
             files = files.link(link, f"/usr/lib/systemd/system/{unit}.service")
@@ -57,58 +59,55 @@ def _provision(machine: Machine, plan: ScenarioOptions) -> Machine:
 
 
 @register_scenario("two-servers")
-def build_two_servers(plan: ScenarioOptions) -> World:
-    """A running cluster of which the first node is DC, with no configuration but the head's."""
-    return apply_initial_config(start_cluster(plan), plan, "")
+def build_two_servers(options: ScenarioOptions) -> World:
+    """Build a running cluster whose first node is the DC."""
+    return apply_initial_config(start_cluster(options), options, "")
 
 
 @register_scenario("tutorial")
-def build_tutorial(plan: ScenarioOptions) -> World:
-    """A running cluster with the tutorial's configuration."""
-    return apply_initial_config(start_cluster(plan), plan, TUTORIAL_CONFIG)
+def build_tutorial(options: ScenarioOptions) -> World:
+    """Build a running cluster with the tutorial's configuration."""
+    return apply_initial_config(start_cluster(options), options, TUTORIAL_CONFIG)
 
 
 _ClusterKey = tuple[Dialect, int, str, tuple[tuple[str, str], ...], tuple[str, ...], int, str, str, SbdSetup | None]
 
 
-def start_cluster(plan: ScenarioOptions, dc: str = "", protection: SbdSetup | None = None) -> World:
-    """Servers with running daemons, those of SBD included if there is a `protection`.
-
-    Those of `dc` (default: the first node) are started first, so that it becomes DC.
-
-    The result is cached: worlds are immutable, so sessions can share it.
-    """
-    addresses = tuple(plan.addresses.items())
-    network = addresses, plan.remotes, plan.links
-    return _start_cluster_cached((plan.dialect, plan.start, plan.timezone, *network, plan.cluster_name, dc, protection))
+def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None = None) -> World:
+    """Return a cached world with running daemons. `dc` is started first so that it wins the election."""
+    addresses = tuple(options.addresses.items())
+    network = addresses, options.remotes, options.links
+    return _start_cluster_cached(
+        (options.dialect, options.start, options.timezone, *network, options.cluster_name, dc, sbd)
+    )
 
 
-def _provision_sbd(machine: Machine, plan: ScenarioOptions, protection: SbdSetup) -> Machine:
-    """The machine with SBD, and with a quorum that it can rely on."""
-    machine = enable_sbd(machine, protection, plan.start)
-    if protection.needs_tie_breaker(len(plan.members)):
+def _provision_sbd(machine: Machine, options: ScenarioOptions, sbd: SbdSetup) -> Machine:
+    """Enable SBD and adapt the quorum settings to it."""
+    machine = enable_sbd(machine, sbd, options.start)
+    if sbd.needs_tie_breaker(len(options.members)):
         text = machine.files.read("/etc/corosync/corosync.conf").replace("        two_node: 1\n", "")
         text = text.replace("expected_votes:", "auto_tie_breaker: 1\n        expected_votes:")
-        machine = machine.with_file("/etc/corosync/corosync.conf", text, now=plan.start)
+        machine = machine.with_file("/etc/corosync/corosync.conf", text, now=options.start)
     return reload_unit_files(machine)
 
 
 @lru_cache(maxsize=8)
 def _start_cluster_cached(key: _ClusterKey) -> World:
-    dialect, start_time, timezone, addresses, remotes, links, name, dc, protection = key
-    plan = ScenarioOptions(
+    dialect, start_time, timezone, addresses, remotes, links, name, dc, sbd = key
+    options = ScenarioOptions(
         "two-servers", dialect, start_time, timezone, dict(addresses), cluster_name=name, remotes=remotes, links=links
     )
-    built = {name: _provision(machine, plan) for name, machine in build_machines(plan).items()}
-    world = build_world(plan, built, -WARM_UP_MS)
-    if protection is not None:
-        with_sbd = {name: _provision_sbd(built[name], plan, protection) for name in plan.members}
-        world = replace(world, machines={**built, **with_sbd}, disks={**world.disks, **protection.build_disks()})
+    machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
+    world = build_world(options, machines, -WARM_UP_MS)
+    if sbd is not None:
+        with_sbd = {name: _provision_sbd(machines[name], options, sbd) for name in options.members}
+        world = replace(world, machines={**machines, **with_sbd}, disks={**world.disks, **sbd.build_disks()})
     stage = MutableCluster(world)
     for name in remotes:
         start(stage, name, "pacemaker_remote.service")
         finish_jobs(stage, name, ("pacemaker_remote.service",))
-    for name in sorted(plan.members, key=lambda one: one != dc):
+    for name in sorted(options.members, key=lambda node: node != dc):
         start(stage, name, "pacemaker.service")
         finish_jobs(stage, name, ("pacemaker.service", "corosync.service"))
         if name == dc:
@@ -117,12 +116,12 @@ def _start_cluster_cached(key: _ClusterKey) -> World:
     return stage.freeze()
 
 
-def apply_initial_config(world: World, plan: ScenarioOptions, default: str) -> World:
-    """Commit the configuration from the head, else the scenario's `default`, and let the cluster settle."""
+def apply_initial_config(world: World, options: ScenarioOptions, default: str) -> World:
+    """Commit the header's configuration, or else `default`, and let the cluster settle."""
     stage = MutableCluster(world)
-    if plan.cib is not None:
-        commit_config(stage, adopt_config(stage, plan.cib))
-    text = plan.configure or ("" if plan.cib is not None else default)
+    if options.cib is not None:
+        commit_config(stage, adopt_config(stage, options.cib))
+    text = options.configure or ("" if options.cib is not None else default)
     if text:
         commit_config(stage, _load_crm_text(stage, text))
     settle(stage)
@@ -135,43 +134,40 @@ def apply_initial_config(world: World, plan: ScenarioOptions, default: str) -> W
 
 
 def find_first_online(stage: MutableCluster) -> str:
-    """The first node with a running CIB manager, else the first node."""
+    """Return the first node with a running CIB manager, or else the first node."""
     return next((name for name in stage.nodes if stage.stacks[name].cib is not None), stage.nodes[0])
 
 
 def commit_config(stage: MutableCluster, cib: Cib) -> None:
-    """Store a configuration in the cluster. Raises ValueError, CibError or Unsupported if that is not possible."""
+    """Commit a configuration. Raises ValueError, CibError or Unsupported."""
     first = find_first_online(stage)
     if stage.stacks[first].cib is None or not find_dc(stage, first):
         raise ValueError("the cluster of this scenario did not come up")
-    for one in find_invalid_ids(cib.configuration):
-        raise CibError(f"<{one.tag}> has the id {one.id!r}: an id has letters, digits, '.', '-' and '_' only")
+    for element in find_invalid_ids(cib.configuration):
+        raise CibError(f"<{element.tag}> has the id {element.id!r}: an id has letters, digits, '.', '-' and '_' only")
     reject_unsupported(cib, stage.machines[first], stage.stub_agents)
     update_configuration(stage, first, cib, "cibadmin", "root")
 
 
-def adopt_config(stage: MutableCluster, given: Cib) -> Cib:
-    """The present CIB with the configuration of a given one, whose status is ignored.
-
-    The nodes keep the ids that they have in the present CIB.
-    """
-    present = get_cib(stage, find_first_online(stage))
-    ids = {one.get("uname"): one.id for one in present.nodes.all("node")}
-    known = {one.get("uname") for one in given.nodes.all("node")}
-    nodes = [one.with_attributes({"id": ids.get(one.get("uname"), one.id)}) for one in given.nodes.children]
-    nodes += [one for one in present.nodes.all("node") if one.get("uname") not in known]
-    taken = present.with_section(given.with_section(given.nodes.with_children(nodes)).configuration)
-    return _copy_dc_properties(taken, present)
+def adopt_config(stage: MutableCluster, imported: Cib) -> Cib:
+    """Return the current CIB with the configuration of another, preserving the current node ids."""
+    current = get_cib(stage, find_first_online(stage))
+    ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
+    known = {node.get("uname") for node in imported.nodes.all("node")}
+    nodes = [child.with_attributes({"id": ids.get(child.get("uname"), child.id)}) for child in imported.nodes.children]
+    nodes += [node for node in current.nodes.all("node") if node.get("uname") not in known]
+    merged = current.with_section(imported.with_section(imported.nodes.with_children(nodes)).configuration)
+    return _copy_dc_properties(merged, current)
 
 
-def _copy_dc_properties(taken: Cib, present: Cib) -> Cib:
-    """Set those cluster properties that the DC writes to the values of this cluster."""
-    config = taken.crm_config
-    for block in present.crm_config.all("cluster_property_set"):
+def _copy_dc_properties(merged: Cib, current: Cib) -> Cib:
+    """Copy the properties that the DC maintains from the current CIB."""
+    config = merged.crm_config
+    for block in current.crm_config.all("cluster_property_set"):
         for pair in block.all("nvpair"):
             if pair.get("name") in DC_PROPERTIES:
                 config = put_property(config, pair.get("name") or "", pair.get("value") or "")
-    return taken.with_section(config)
+    return merged.with_section(config)
 
 
 def _load_crm_text(stage: MutableCluster, text: str) -> Cib:

@@ -1,4 +1,4 @@
-"""SBD on the servers of a user's own configuration, as far as the configuration tells that they have it."""
+"""SBD setup for the servers of an imported configuration."""
 
 from __future__ import annotations
 
@@ -18,33 +18,37 @@ from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
 DEFAULT_DISK = next(iter(STORAGES))
-"""The disk of a device that names none, because its servers have it in /etc/sysconfig/sbd."""
+"""The disk for a fence device that names none and so relies on /etc/sysconfig/sbd."""
 
 
 @dataclass(frozen=True, slots=True)
 class SbdSetup:
-    """The SBD of a cluster: its disks, none without one, and the timeout of the watchdogs in seconds."""
+    """The SBD disks, which are empty for watchdog-only SBD, and the watchdog timeout in seconds."""
 
     disks: tuple[str, ...] = ()
     timeout: int = DEFAULT_WATCHDOG
 
     def needs_tie_breaker(self, nodes: int) -> bool:
-        """Whether Corosync needs auto_tie_breaker: without a disk, one half of the nodes must survive a split."""
+        """Return whether Corosync needs ``auto_tie_breaker`` for one half to survive an even split."""
         return not self.disks and nodes % 2 == 0
 
     def build_disks(self) -> dict[str, SbdDisk]:
-        """The disks, initialised, each in a storage of its own."""
+        """Return the initialized disks, each on its own storage host."""
         uuid = "0badcafe-5bd0-4d15-8000-00000000000"
         pairs = zip(self.disks, STORAGES.values(), strict=False)
         return {path: SbdDisk(host, f"{uuid}{number}", SbdTimeouts()) for number, (path, host) in enumerate(pairs)}
 
 
 def infer_sbd_setup(cib: Cib) -> SbdSetup | None:
-    """The SBD that a configuration relies on; None if it does not mention any."""
-    devices = [one for one in list_primitives(cib) if one.get("class") == "stonith" and one.get("type") in SBD_AGENTS]
-    named = dict.fromkeys(path for one in devices for path in _list_disk_paths(one) if path.startswith("/"))
+    """Return the SBD setup that a configuration implies, or None if it does not use SBD."""
+    devices = [
+        primitive
+        for primitive in list_primitives(cib)
+        if primitive.get("class") == "stonith" and primitive.get("type") in SBD_AGENTS
+    ]
+    paths = dict.fromkeys(path for device in devices for path in _list_disk_paths(device) if path.startswith("/"))
     if devices:
-        return SbdSetup(tuple(named)[: len(STORAGES)] or (DEFAULT_DISK,))
+        return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
     timeout = read_configured_timeout(cib)
     if timeout.startswith("-"):
         return SbdSetup()
@@ -58,13 +62,13 @@ def _list_disk_paths(device: Element) -> list[str]:
     return [path for text in texts for path in parse_devices(text.replace(",", ";"))]
 
 
-def enable_sbd(machine: Machine, protection: SbdSetup, now: float) -> Machine:
-    """The machine with a watchdog, the disks, and sbd configured and enabled."""
+def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
+    """Add the watchdog and the disks to a machine, and configure and enable sbd."""
     machine = machine.with_file(f"{AT_BOOT}/watchdog.conf", "softdog\n", now=now)
     machine = with_modules(machine, machine.modules | {"softdog"}, now)
-    for path in protection.disks:
+    for path in sbd.disks:
         machine = with_device(machine, path)
-    settings = f'SBD_DEVICE="{";".join(protection.disks)}"\nSBD_WATCHDOG_TIMEOUT={protection.timeout}\n'
+    settings = f'SBD_DEVICE="{";".join(sbd.disks)}"\nSBD_WATCHDOG_TIMEOUT={sbd.timeout}\n'
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
     files = machine.files
     unit = read_unit(files, "sbd.service")

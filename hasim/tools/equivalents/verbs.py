@@ -383,7 +383,7 @@ _REMEDY = (
 )
 
 VERBS: Final = {"node": _NODE, "resource": _RESOURCE, "promotable": _PROMOTABLE, "cluster": _CLUSTER, "remedy": _REMEDY}
-"""The verbs by scope. "promotable" moves the promoted role of a clone; "remedy" has the forms that only remedies use."""
+"""The verbs by scope. "promotable" moves the promoted role of a clone; "remedy" is used only by remedies."""
 
 
 def get_verb(name: str) -> Verb:

@@ -1,4 +1,4 @@
-"""A resource that was started without what it needs: the missing constraints are named, and they help."""
+"""Explanations and remedies for a start that failed for lack of a constraint."""
 
 from __future__ import annotations
 
@@ -19,38 +19,38 @@ TOGETHER = "colocation files-with-volumes inf: files volumes\ncolocation db-with
 ORDERED = "order volumes-first Mandatory: volumes files\norder files-first Mandatory: files db\n"
 
 
-def up(text: str) -> Session:
+def start_cluster(text: str) -> Session:
     session = parse_config(text).create_session()
     session.settle()
     return session
 
 
-def runs(session: Session, resource: str) -> bool:
+def is_running(session: Session, resource: str) -> bool:
     return "is running on" in session.run("db1", f"crm_resource -W -r {resource}").stdout
 
 
 @pytest.mark.parametrize("tools", ["commands", "pcs"])
-def test_what_is_offered_brings_the_database_up(tools: str) -> None:
-    session = up(DATABASE + TOGETHER)
+def test_remedies_start_the_database(tools: str) -> None:
+    session = start_cluster(DATABASE + TOGETHER)
     for resource, other in (("files", "volumes"), ("db", "files")):
-        assert not runs(session, resource)
-        answer = session.why(resource)
-        assert "alone" in {each.key for each in answer.causes}
-        assert other in {each.fields.get("other") for each in answer.causes}
-        for command in getattr(answer.remedies[0], tools):
+        assert not is_running(session, resource)
+        explanation = session.why(resource)
+        assert "alone" in {cause.key for cause in explanation.causes}
+        assert other in {cause.fields.get("other") for cause in explanation.causes}
+        for command in getattr(explanation.remedies[0], tools):
             assert session.run("db1", command).exit == 0, command
         session.settle()
-        assert runs(session, resource)
+        assert is_running(session, resource)
 
 
-def test_a_device_that_is_truly_missing_is_not_blamed_on_constraints() -> None:
-    session = up(DATABASE + TOGETHER + ORDERED)
-    assert runs(session, "db")
-    session = up(DATABASE.replace("vgname=vg ", "vgname=other ") + TOGETHER + ORDERED)
-    assert "alone" not in {each.key for each in session.why("db").causes}
+def test_missing_device_is_not_blamed_on_constraints() -> None:
+    session = start_cluster(DATABASE + TOGETHER + ORDERED)
+    assert is_running(session, "db")
+    session = start_cluster(DATABASE.replace("vgname=vg ", "vgname=other ") + TOGETHER + ORDERED)
+    assert "alone" not in {cause.key for cause in session.why("db").causes}
 
 
 @pytest.mark.parametrize("order", ["Mandatory: db files", "Mandatory: volumes ( files db )", "Optional: files db"])
-def test_an_order_that_says_something_else_is_not_called_missing(order: str) -> None:
-    session = up(f"{DATABASE}{TOGETHER}order other {order}\n")
-    assert "alone" not in {each.key for each in session.why("db").causes if each.fields.get("resource") == "db"}
+def test_conflicting_ordering_is_not_reported_as_missing(order: str) -> None:
+    session = start_cluster(f"{DATABASE}{TOGETHER}order other {order}\n")
+    assert "alone" not in {cause.key for cause in session.why("db").causes if cause.fields.get("resource") == "db"}

@@ -1,4 +1,4 @@
-"""A resource that is active on several nodes at once: the answer says so, and what becomes of it."""
+"""Explanations and remedies for resources that are active on several nodes."""
 
 from __future__ import annotations
 
@@ -18,25 +18,25 @@ from tests.explain.cib_builders import NOW, build_cluster, build_history, build_
         ("block", "d is blocked"),
     ],
 )
-def test_the_answer_says_that_it_runs_twice_and_what_is_done_about_it(response: str, fate: str) -> None:
+def test_explanation_names_nodes_and_recovery(response: str, fate: str) -> None:
     cib = build_cluster(
         build_primitive("d"), {"n1": build_history("d"), "n2": build_history("d")}, {"multiple-active": response}
     )
-    answer = explain_resource(cib, NOW, "d")
-    assert answer.cause.startswith(fate)
-    assert answer.cause.endswith(f"d was found active on n1 and n2 at the same time (multiple-active={response}).")
-    assert answer.is_proven
+    explanation = explain_resource(cib, NOW, "d")
+    assert explanation.cause.startswith(fate)
+    assert explanation.cause.endswith(f"d was found active on n1 and n2 at the same time (multiple-active={response}).")
+    assert explanation.is_proven
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_blocked_group_is_freed_by_stopping_it_on_one_node(lang: str) -> None:
+def test_blocked_group_has_one_remedy_per_node(lang: str) -> None:
     both = build_history("d") + build_history("e")
     group = f'<group id="g">{build_primitive("d")}{build_primitive("e")}</group>'
-    answer = explain_resource(
+    explanation = explain_resource(
         build_cluster(group, {"n1": both, "n2": both}, {"multiple-active": "block"}), NOW, "g", lang=lang
     )
-    assert answer.is_proven
-    assert {each.commands for each in answer.remedies} == {
+    assert explanation.is_proven
+    assert {remedy.commands for remedy in explanation.remedies} == {
         ("crm resource refresh g n1",),
         ("crm resource refresh g n2",),
     }

@@ -1,4 +1,4 @@
-"""Constraints that contradict each other are named, and so is what waits for what."""
+"""Explanations for constraints that form a cycle."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ REAL = [  # of Pacemaker 2.1.5, without the resource c
 
 
 def standby(text: str) -> Session:
-    """A cluster whose resource `a` has to leave node1 for the node of `b`."""
+    """Return a cluster in which `a` must move from node1 to the node of `b`."""
     session = parse_config(text).create_session()
     session.settle()
     assert "node1" in session.run("node1", "crm_resource -W -r a").stdout
@@ -46,24 +46,24 @@ def standby(text: str) -> Session:
 
 
 @pytest.mark.parametrize("resource", ["a", "b"])
-def test_the_constraints_of_a_circle_are_named(resource: str) -> None:
-    answer = standby(CIRCLE).why(resource)
-    assert ["circle"] == [each.key for each in answer.causes]
-    assert answer.causes[0].elements == ("apart", "first-a")
-    assert "start a → stop b → start a" in str(answer) or "stop b → start a → stop b" in str(answer)
+def test_cycle_constraints_are_named(resource: str) -> None:
+    explanation = standby(CIRCLE).why(resource)
+    assert ["circle"] == [cause.key for cause in explanation.causes]
+    assert explanation.causes[0].elements == ("apart", "first-a")
+    assert "start a → stop b → start a" in str(explanation) or "stop b → start a → stop b" in str(explanation)
 
 
 @pytest.mark.parametrize("constraint", ["apart", "first-a"])
-def test_without_either_of_them_the_resource_starts(constraint: str) -> None:
+def test_removing_either_constraint_starts_resource(constraint: str) -> None:
     session = standby(CIRCLE)
-    offered = [command for each in session.why("a").remedies for command in each.commands]
+    offered = [command for remedy in session.why("a").remedies for command in remedy.commands]
     assert f"crm configure delete {constraint}" in offered
     session.run("node1", f"crm configure delete {constraint}")
     session.settle()
     assert "node2" in session.run("node1", "crm_resource -W -r a").stdout
 
 
-def test_the_log_says_what_a_real_controller_writes() -> None:
+def test_log_matches_real_controller() -> None:
     session = standby("".join(line for line in CIRCLE.splitlines(True) if " c " not in line))
     log = session.run("node1", "cat /var/log/pacemaker/pacemaker.log").stdout.splitlines()
     told = [line.partition("\t")[2] for line in log]
@@ -71,21 +71,21 @@ def test_the_log_says_what_a_real_controller_writes() -> None:
     assert told[start : start + len(REAL)] == REAL
 
 
-def test_what_only_waits_for_a_circle_is_told_so() -> None:
+def test_resource_waiting_for_cycle_is_explained() -> None:
     session = standby(CIRCLE + "primitive d Dummy\norder d-after-a Mandatory: a d\n")
-    answer = session.why("d")
-    assert ["circle"] == [each.key for each in answer.causes]
-    assert "start d → start a → stop b → start a" in str(answer)
+    explanation = session.why("d")
+    assert ["circle"] == [cause.key for cause in explanation.causes]
+    assert "start d → start a → stop b → start a" in str(explanation)
 
 
-def test_it_is_said_whom_a_remedy_stops() -> None:
+def test_remedy_lists_stopped_resources() -> None:
     session = standby(CIRCLE)
-    remedies = {each.commands[0].split()[-1]: each for each in session.why("a").remedies}
-    assert [each.resource for each in remedies["first-a"].effects] == ["b"]
+    remedies = {remedy.commands[0].split()[-1]: remedy for remedy in session.why("a").remedies}
+    assert [effect.resource for effect in remedies["first-a"].effects] == ["b"]
     assert remedies["apart"].effects == ()
 
 
-def test_clones_that_wait_for_each_other_are_named() -> None:
+def test_cycle_between_clones_is_named() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
     session = parse_config(
         CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"

@@ -1,4 +1,4 @@
-"""The real ``crm_simulate`` as the judge of what is offered: where it has everything running after the transition."""
+"""The placement that the real ``crm_simulate`` reaches after a transition."""
 
 from __future__ import annotations
 
@@ -15,17 +15,15 @@ _NEWER = re.compile(r'name="fencing-(enabled|action|timeout)"')
 
 
 def simulate_placement(cib: Cib, path: Path) -> dict[str, set[str]]:
-    """Primitive -> the nodes where it runs, once the real program has carried out what it decides; empty on refusal.
+    """Write the CIB to `path` and return the simulated nodes of each primitive; empty if the CIB is rejected.
 
-    It ends with 1 where some of its actions wait for each other in a circle; the rest is carried out.
-
-    The CIB is written to `path`.
+    Exit status 1 means that some actions form a cycle; the others still run.
     """
     path.write_text(_NEWER.sub(r'name="stonith-\1"', cib.text()), encoding="utf-8")
-    done = run_real("crm_simulate", ["-x", str(path), "-S", "--output-as=xml"])
-    found: dict[str, set[str]] = defaultdict(set)
-    status = parse_xml(done.stdout).first("revised_cluster_status") if done.exit in (0, 1) else None
+    result = run_real("crm_simulate", ["-x", str(path), "-S", "--output-as=xml"])
+    placement: dict[str, set[str]] = defaultdict(set)
+    status = parse_xml(result.stdout).first("revised_cluster_status") if result.exit in (0, 1) else None
     for resource in status.walk() if status is not None else ():
         if resource.tag == "resource" and resource.get("role") != "Stopped":
-            found[resource.id.partition(":")[0]] |= {node.get("name") or "" for node in resource.all("node")}
-    return found
+            placement[resource.id.partition(":")[0]] |= {node.get("name") or "" for node in resource.all("node")}
+    return placement

@@ -1,4 +1,4 @@
-"""The search is bounded by the size of the cluster, and leaves the document that it is given alone."""
+"""Tests for the remedy search on hand-written CIBs."""
 
 from __future__ import annotations
 
@@ -9,54 +9,54 @@ from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
 
 @pytest.mark.slow
-def test_a_large_cluster_is_searched_only_so_far_and_that_is_said() -> None:
+def test_search_is_bounded_on_large_cluster() -> None:
     nodes = [f"n{number}" for number in range(32)]
     groups, running = "", {}
     for number in range(50):
         members = [f"r{number}-{index}" for index in range(5)]
-        groups += collective("group", f"g{number}", *[primitive(each, resource_stickiness=100) for each in members])
+        groups += collective("group", f"g{number}", *[primitive(member, resource_stickiness=100) for member in members])
         running |= dict.fromkeys(members, nodes[number % 32])
     banned = '<rsc_location id="ban" rsc="g0" node="n1" score="-INFINITY"/>'
     document = cib(groups, banned, nodes=nodes, running=running)
     before = document.text()
-    answer = find_remedies(document, NOW, "r0-1", "n1")
+    result = find_remedies(document, NOW, "r0-1", "n1")
     assert document.text() == before
-    assert answer.trial_count <= 16
-    assert answer.remedies
-    assert answer.is_truncated == bool(answer.format_notes())
+    assert result.trial_count <= 16
+    assert result.remedies
+    assert result.is_truncated == bool(result.format_notes())
 
 
-def test_a_clone_may_have_one_more_instance() -> None:
+def test_clone_max_can_be_raised() -> None:
     clone = collective("clone", "c", primitive("a"), clone_max=1)
-    answer = find_remedies(cib(clone, running={"a": "n1"}), NOW, "a", "n2")
-    assert {each.crm for offer in answer.remedies for each in offer.changes} >= {
+    result = find_remedies(cib(clone, running={"a": "n1"}), NOW, "a", "n2")
+    assert {change.crm for remedy in result.remedies for change in remedy.changes} >= {
         "crm resource meta c set clone-max 2",
         "crm resource ban c n1",
     }
 
 
-def test_others_that_move_are_named() -> None:
+def test_side_effects_are_listed() -> None:
     document = cib(
         primitive("a") + primitive("b"),
         '<rsc_colocation id="with" rsc="b" with-rsc="a" score="INFINITY"/>',
         running={"a": "n1", "b": "n1"},
     )
-    answer = find_remedies(document, NOW, "a", "n2")
-    assert [each.describe() for each in answer.remedies[0].effects] == ["b moves from n1 to n2"]
-    assert [each.describe("ja") for each in answer.remedies[0].effects] == ["b は n1 から n2 へ移る"]
+    result = find_remedies(document, NOW, "a", "n2")
+    assert [effect.describe() for effect in result.remedies[0].effects] == ["b moves from n1 to n2"]
+    assert [effect.describe("ja") for effect in result.remedies[0].effects] == ["b は n1 から n2 へ移る"]
 
 
-def test_a_node_that_is_down_can_be_started() -> None:
+def test_offline_node_can_be_started() -> None:
     document = cib(primitive("a"), offline=["n2"], running={"a": "n1"})
-    answer = find_remedies(document, NOW, "a", "n2")
-    assert answer.remedies[0].changes[0].key == "start-node"
-    assert answer.remedies[0].changes[0].node == "n2"
+    result = find_remedies(document, NOW, "a", "n2")
+    assert result.remedies[0].changes[0].key == "start-node"
+    assert result.remedies[0].changes[0].node == "n2"
 
 
-def test_a_ticket_or_a_capacity_may_be_what_it_takes() -> None:
+def test_ticket_and_capacity_remedies() -> None:
     ticket = '<rsc_ticket id="t" rsc="a" ticket="gold" loss-policy="stop"/>'
-    answer = find_remedies(cib(primitive("a"), ticket), NOW, "a", "n1")
-    assert {each.key for offer in answer.remedies for each in offer.changes} >= {"ticket", "drop"}
+    result = find_remedies(cib(primitive("a"), ticket), NOW, "a", "n1")
+    assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"ticket", "drop"}
     need = '<utilization id="u"><nvpair id="u-cpu" name="cpu" value="2"/></utilization>'
-    answer = find_remedies(cib(primitive("a", need), options={"placement-strategy": "utilization"}), NOW, "a", "n1")
-    assert {each.key for offer in answer.remedies for each in offer.changes} >= {"capacity", "property"}
+    result = find_remedies(cib(primitive("a", need), options={"placement-strategy": "utilization"}), NOW, "a", "n1")
+    assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"capacity", "property"}

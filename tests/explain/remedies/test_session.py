@@ -1,4 +1,4 @@
-"""What is offered holds in a session: the commands are typed, the cluster settles, and the resource is there."""
+"""Running the commands of a remedy in a session has the predicted result."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from hasim.i18n import LANGUAGES
 from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
-Breaking = Callable[[Session], object]
+SetupStep = Callable[[Session], object]
 
 
-def _killed(times: int) -> Breaking:
+def _kill(times: int) -> SetupStep:
     def breaking(session: Session) -> None:
         for _ in range(times):
             session.run("node1", KILL)
@@ -25,7 +25,7 @@ def _killed(times: int) -> Breaking:
     return breaking
 
 
-def _typed(*lines: str) -> Breaking:
+def _run(*lines: str) -> SetupStep:
     def breaking(session: Session) -> None:
         for line in lines:
             result = session.run("node1", line)
@@ -35,37 +35,37 @@ def _typed(*lines: str) -> Breaking:
     return breaking
 
 
-def _fault(kind: str, **where: object) -> Breaking:
+def _fault(kind: str, **where: object) -> SetupStep:
     return lambda session: session.fault(kind, **where)
 
 
-STATES: dict[str, tuple[Breaking, ...]] = {
+STATES: dict[str, tuple[SetupStep, ...]] = {
     "healthy": (),
-    "failed-over": (_killed(3),),
-    "failed-over-and-standby": (_killed(3), _typed("crm node standby node1")),
-    "standby": (_typed("crm node standby node2"),),
-    "maintenance": (_typed("crm node maintenance node2"),),
-    "stopped": (_typed("crm resource stop web"),),
-    "member-stopped": (_typed("crm resource stop vip"),),
-    "all-stopped": (_typed("crm configure property stop-all-resources=true"),),
-    "unmanaged": (_typed("crm resource unmanage web", "crm resource stop web"),),
-    "moved": (_typed("crm resource move web node2 force"),),
-    "banned": (_typed("crm resource ban web node2"),),
-    "preferred": (_typed("crm configure rsc_defaults resource-stickiness=0", "crm configure location l web 7: node1"),),
-    "sticky": (_typed("crm configure rsc_defaults resource-stickiness=50"),),
+    "failed-over": (_kill(3),),
+    "failed-over-and-standby": (_kill(3), _run("crm node standby node1")),
+    "standby": (_run("crm node standby node2"),),
+    "maintenance": (_run("crm node maintenance node2"),),
+    "stopped": (_run("crm resource stop web"),),
+    "member-stopped": (_run("crm resource stop vip"),),
+    "all-stopped": (_run("crm configure property stop-all-resources=true"),),
+    "unmanaged": (_run("crm resource unmanage web", "crm resource stop web"),),
+    "moved": (_run("crm resource move web node2 force"),),
+    "banned": (_run("crm resource ban web node2"),),
+    "preferred": (_run("crm configure rsc_defaults resource-stickiness=0", "crm configure location l web 7: node1"),),
+    "sticky": (_run("crm configure rsc_defaults resource-stickiness=50"),),
     "no-gateway": (_fault("host-down", host="192.168.0.1"),),
     "off": (_fault("power-off", node="node2"),),
-    "off-and-failed": (_killed(2), _fault("power-off", node="node2")),
-    "opt-in": (_typed("crm configure property symmetric-cluster=false"),),
+    "off-and-failed": (_kill(2), _fault("power-off", node="node2")),
+    "opt-in": (_run("crm configure property symmetric-cluster=false"),),
     "anti": (
-        _typed(
+        _run(
             "crm configure primitive d ocf:pacemaker:Dummy",
             "crm configure rsc_defaults resource-stickiness=1",
             "crm configure colocation apart -inf: d web",
         ),
     ),
     "ordered": (
-        _typed(
+        _run(
             "crm configure primitive d ocf:pacemaker:Dummy meta target-role=Stopped",
             "crm configure order o Mandatory: d web",
         ),
@@ -80,23 +80,23 @@ def start() -> Session:
 
 @pytest.fixture(scope="module")
 def states(start: Session) -> dict[str, Session]:
-    found = {}
+    sessions = {}
     for name, breakings in STATES.items():
-        session = found[name] = start.fork(name)
+        session = sessions[name] = start.fork(name)
         for breaking in breakings:
             breaking(session)
         session.settle()
-    return found
+    return sessions
 
 
-def asked(session: Session, resource: str, node: str) -> RemedySearchResult:
+def search(session: Session, resource: str, node: str) -> RemedySearchResult:
     cib = session.cib()
     assert cib is not None
     return find_remedies(cib, int(session.timestamp()), resource, node)
 
 
-def carry_out(session: Session, change: RemedyChange, line: str) -> None:
-    """Type what a change says; a machine that is off is switched on instead."""
+def apply_change(session: Session, change: RemedyChange, line: str) -> None:
+    """Run the command of a change, or power its node on if it is off."""
     if change.node and session.world.machines[change.node].power == "off":
         session.fault("power-on", node=change.node)
     else:
@@ -106,68 +106,70 @@ def carry_out(session: Session, change: RemedyChange, line: str) -> None:
     session.settle()
 
 
-def carried_out(session: Session, offer: Remedy, *, low: bool) -> Session:
+def apply_remedy(session: Session, remedy: Remedy, *, low: bool) -> Session:
     done = session.fork("tried")
-    for change in offer.changes:
-        carry_out(done, change, change.low if low else change.crm)
+    for change in remedy.changes:
+        apply_change(done, change, change.low if low else change.crm)
     return done
 
 
 @pytest.mark.parametrize(("state", "node"), list(product(STATES, ["node1", "node2"])))
-def test_the_commands_bring_it_there(states: dict[str, Session], state: str, node: str) -> None:
+def test_commands_place_resource_on_node(states: dict[str, Session], state: str, node: str) -> None:
     session = states[state]
     for resource in ("vip", "httpd", *(("d",) if state in ("anti", "ordered") else ())):
-        answer = asked(session, resource, node)
-        if answer.is_satisfied:
+        result = search(session, resource, node)
+        if result.is_satisfied:
             assert session.running()[resource] == [node]
-        for offer in answer.remedies[:3]:
+        for remedy in result.remedies[:3]:
             for low in (False, True):
-                done = carried_out(session, offer, low=low)
-                assert node in done.running()[resource], (resource, [each.crm for each in offer.changes], low)
-                for effect in offer.effects:
+                done = apply_remedy(session, remedy, low=low)
+                assert node in done.running()[resource], (resource, [change.crm for change in remedy.changes], low)
+                for effect in remedy.effects:
                     if effect.resource != "ping":
                         assert done.running()[effect.resource] == ([effect.after] if effect.after else []), effect
 
 
 @pytest.mark.parametrize("state", sorted(STATES.keys() - {"healthy"}))
-def test_something_is_offered_in_every_state(states: dict[str, Session], state: str) -> None:
-    answers = [asked(states[state], resource, node) for resource, node in product(["vip", "httpd"], ["node1", "node2"])]
-    assert any(answer.remedies for answer in answers)
+def test_every_state_has_a_remedy(states: dict[str, Session], state: str) -> None:
+    results = [
+        search(states[state], resource, node) for resource, node in product(["vip", "httpd"], ["node1", "node2"])
+    ]
+    assert any(result.remedies for result in results)
 
 
-def test_the_smallest_come_first(states: dict[str, Session]) -> None:
+def test_remedies_are_sorted_by_cost(states: dict[str, Session]) -> None:
     for session in states.values():
-        offers = asked(session, "httpd", "node2").remedies
-        assert [offer.cost for offer in offers] == sorted(offer.cost for offer in offers)
-        assert len({len(offer.changes) for offer in offers if not offer.risk}) <= 1
+        remedies = search(session, "httpd", "node2").remedies
+        assert [remedy.cost for remedy in remedies] == sorted(remedy.cost for remedy in remedies)
+        assert len({len(remedy.changes) for remedy in remedies if not remedy.risk}) <= 1
 
 
-def test_what_is_there_needs_nothing(start: Session) -> None:
-    answer = asked(start, "httpd", "node1")
-    assert answer.is_satisfied
-    assert answer.remedies == ()
-    assert answer.format_notes() == ["httpd is on node1, or will be, as it is."]
+def test_satisfied_placement_has_no_remedies(start: Session) -> None:
+    result = search(start, "httpd", "node1")
+    assert result.is_satisfied
+    assert result.remedies == ()
+    assert result.format_notes() == ["httpd is on node1, or will be, as it is."]
 
 
-def test_the_score_is_just_enough(states: dict[str, Session]) -> None:
+def test_preference_score_is_minimal(states: dict[str, Session]) -> None:
     """Both members stick with 50, so 101 is what it takes."""
-    lines = [each.crm for offer in asked(states["sticky"], "vip", "node2").remedies for each in offer.changes]
+    lines = [change.crm for remedy in search(states["sticky"], "vip", "node2").remedies for change in remedy.changes]
     assert "crm configure location web-on-node2 web 101: node2" in lines
 
 
 def test_unknown_names(start: Session) -> None:
     with pytest.raises(KeyError, match="no such resource"):
-        asked(start, "nothing", "node1")
+        search(start, "nothing", "node1")
     with pytest.raises(KeyError, match="no such node"):
-        asked(start, "vip", "nowhere")
+        search(start, "vip", "nowhere")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_everything_is_said_in_both_languages(states: dict[str, Session], lang: str) -> None:
+def test_all_texts_are_translated(states: dict[str, Session], lang: str) -> None:
     for session, node in product(states.values(), ["node1", "node2"]):
-        answer = asked(session, "vip", node)
-        texts = answer.format_notes(lang)
-        texts += [each.describe(lang) for offer in answer.remedies for each in (*offer.changes, *offer.effects)]
+        result = search(session, "vip", node)
+        texts = result.format_notes(lang)
+        texts += [part.describe(lang) for remedy in result.remedies for part in (*remedy.changes, *remedy.effects)]
         assert all(texts)
         if lang == "ja":
             assert [text for text in texts if find_english(text)] == []

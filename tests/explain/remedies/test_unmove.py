@@ -1,4 +1,4 @@
-"""What a move or a ban left behind is taken back with the command for that, which then does what was promised."""
+"""The remedy for constraints left by a move or ban removes all of them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from hasim.session import Session
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 @pytest.mark.parametrize("made", ["crm resource ban web node2", "crm resource move web node1 force"])
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
-def test_the_way_back_from_a_ban(made: str, dialect: str, tools: str) -> None:
+def test_remedy_clears_cli_constraints(made: str, dialect: str, tools: str) -> None:
     session = Session("tutorial", dialect=dialect)
     if "move" in made:
         session.run("node1", "crm resource move web node2 force")
@@ -23,7 +23,7 @@ def test_the_way_back_from_a_ban(made: str, dialect: str, tools: str) -> None:
         session.settle()
     assert session.running()["httpd"] == []
     words = {"crm": "crm resource unmove web", "pcs": "pcs resource clear web"}[tools]
-    (found,) = [each for each in session.why("httpd").remedies if words in (*each.commands, *each.pcs)]
+    (found,) = [remedy for remedy in session.why("httpd").remedies if words in (*remedy.commands, *remedy.pcs)]
     assert "cli-ban-web-on-node2" in found.describe("en")
     assert session.run("node1", words).exit == 0
     session.settle()

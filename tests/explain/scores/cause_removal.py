@@ -1,7 +1,6 @@
-"""Taking the cause that a line of a receipt names out of a CIB, and what the receipt says will be left.
+"""Removal of a score term's source from a CIB, and prediction of the remaining score.
 
-A line can be taken out where something in the document stands for it: a constraint, an option, an attribute, an entry
-of a history. What a group, a clone's shape or a node that is down adds has nothing that could go by itself.
+Only terms that stem from a constraint, option, attribute or history entry can be removed.
 """
 
 from __future__ import annotations
@@ -22,41 +21,43 @@ CONSTRAINTS = (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.DEPENDENT, Ca
 
 
 def remove_cause(cluster: WorkingSet, cause: ScoreCause, owner: str, node: str) -> Cib | None:
-    """The CIB of `cluster` without what `cause`, in the receipt of `owner` on `node`, names; None if nothing can go."""
+    """Return the CIB without the source of a term in the score of `owner` on `node`; None if it is not removable."""
     cib = cluster.cib
-    about = cluster.resource(cause.resource or owner)
-    if about is None:
+    resource = cluster.resource(cause.resource or owner)
+    if resource is None:
         return None
     match cause.kind:
         case CauseKind.LOCATION | CauseKind.COLOCATION | CauseKind.DEPENDENT | CauseKind.TICKET:
             return _without_constraint(cib, cause.id)
         case CauseKind.STICKINESS:
-            return _with_meta(cib, about, "resource-stickiness", "0")
+            return _with_meta(cib, resource, "resource-stickiness", "0")
         case CauseKind.THRESHOLD:
-            return _without_attributes(cib, node, rf"(fail-count|last-failure)-{re.escape(_base(about))}(#.*)?")
+            return _without_attributes(
+                cib, node, rf"(fail-count|last-failure)-{re.escape(_get_status_name(resource))}(#.*)?"
+            )
         case CauseKind.FAILURE:
-            return _without_entry(cib, _base(about), cause.id)
+            return _without_entry(cib, _get_status_name(resource), cause.id)
         case CauseKind.TARGET_ROLE:
-            return _with_meta(cib, about, "target-role", "Started")
+            return _with_meta(cib, resource, "target-role", "Started")
         case CauseKind.UNMANAGED:
-            return _managed(cib, about, node, cause)
+            return _make_managed(cib, resource, node, cause)
         case CauseKind.HEALTH:
             return _without_attributes(cib, node, "#health.*")
         case CauseKind.PROMOTION:
-            return _without_attributes(cib, node, rf"master-{re.escape(_base(about))}")
+            return _without_attributes(cib, node, rf"master-{re.escape(_get_status_name(resource))}")
         case CauseKind.SHUTDOWN_LOCK:
             return cib_edits.set_property(cib, "shutdown-lock", "false")
         case CauseKind.DISCOVERY:
-            return _without_exclusive(cib, about)
+            return _without_exclusive(cib, resource)
         case CauseKind.NODE if cause.detail is None:
             return _without_node_score(cib, node)
         case CauseKind.LAUNCHER:
-            return _without_meta(cib, about, "container")
+            return _without_meta(cib, resource, "container")
     return None
 
 
-def _managed(cib: Cib, resource: Resource, node: str, cause: ScoreCause) -> Cib | None:
-    """With all undone that keeps a resource from being managed."""
+def _make_managed(cib: Cib, resource: Resource, node: str, cause: ScoreCause) -> Cib | None:
+    """Remove every setting that keeps a resource unmanaged."""
     for reason in dict(cause.detail.values)["by"].split(", ") if cause.detail is not None else ():
         match reason.split("=")[0]:
             case "maintenance-mode":
@@ -72,24 +73,24 @@ def _managed(cib: Cib, resource: Resource, node: str, cause: ScoreCause) -> Cib 
     return cib
 
 
-def predict_score(receipt: ScoreBreakdown, gone: ScoreCause) -> int | None:
-    """What the lines add up to that do not come from what `gone` comes from; None where they do not tell."""
-    gone_with_it = _followers(receipt, gone)
-    kept = [cause for cause in receipt.causes if _through(cause) not in gone_with_it]
-    return _sum(_rest(cause, receipt.resource, gone, receipt.resource) for cause in kept)
+def predict_score(breakdown: ScoreBreakdown, removed: ScoreCause) -> int | None:
+    """Return the sum of the terms with a different source than `removed`, or None if it is not predictable."""
+    dependents = _find_dependents(breakdown, removed)
+    kept = [cause for cause in breakdown.causes if _get_intermediary(cause) not in dependents]
+    return _sum(_predict_term(cause, breakdown.resource, removed, breakdown.resource) for cause in kept)
 
 
-def _through(cause: ScoreCause) -> str:
+def _get_intermediary(cause: ScoreCause) -> str:
     known = cause.detail is not None and cause.detail.key == "through"
     return dict(cause.detail.values)["resource"] if known and cause.detail is not None else ""
 
 
-def _followers(receipt: ScoreBreakdown, gone: ScoreCause) -> set[str]:
-    """The dependents that come to the resource by way of the one whose colocation is gone."""
-    found = {gone.resource} if gone.kind is CauseKind.DEPENDENT else set()
-    while more := {cause.resource for cause in receipt.causes if _through(cause) in found} - found:
-        found |= more
-    return found
+def _find_dependents(breakdown: ScoreBreakdown, removed: ScoreCause) -> set[str]:
+    """Return the resources that affect the score through the removed colocation."""
+    dependents = {removed.resource} if removed.kind is CauseKind.DEPENDENT else set()
+    while more := {cause.resource for cause in breakdown.causes if _get_intermediary(cause) in dependents} - dependents:
+        dependents |= more
+    return dependents
 
 
 def _sum(parts: Iterable[int | None]) -> int | None:
@@ -101,70 +102,74 @@ def _sum(parts: Iterable[int | None]) -> int | None:
     return total
 
 
-def _rest(cause: ScoreCause, owner: str, gone: ScoreCause, of: str) -> int | None:
-    """What is left of a line of `owner`: nothing, all of it, or what is behind it; `gone` is a line of `of`."""
-    if _same(cause, owner, gone, of):
+def _predict_term(cause: ScoreCause, owner: str, removed: ScoreCause, removed_owner: str) -> int | None:
+    """Return what remains of a term after the removal, or None if it is not predictable."""
+    if _has_same_source(cause, owner, removed, removed_owner):
         return 0
     key = cause.detail.key if cause.detail is not None else ""
-    if key == "set-aside" or (key == "not-available" and gone.kind is CauseKind.UNMANAGED):
-        return None  # it may count again; the node's maintenance may be behind both lines
+    if key == "set-aside" or (key == "not-available" and removed.kind is CauseKind.UNMANAGED):
+        return None  # the term may become active, or share node maintenance as its source
     inner = cause.resource or owner
-    rest = _sum(_rest(each, inner, gone, of) for each in cause.because)
+    rest = _sum(_predict_term(term, inner, removed, removed_owner) for term in cause.because)
     if rest == sum_of(cause.because):
         return cause.score
     if rest is not None and cause.kind is CauseKind.LIMIT:
         return cause.score if rest < 0 else 0
-    return rest if cause.score == sum_of(cause.because) else None  # a weight is not on the receipt
+    return rest if cause.score == sum_of(cause.because) else None  # the breakdown does not show weights
 
 
-def _same(cause: ScoreCause, owner: str, gone: ScoreCause, of: str) -> bool:
-    """Whether both lines come from the same thing: the constraint, or what is said of the same resource."""
-    if gone.kind in CONSTRAINTS and gone.id:
-        return cause.id == gone.id and cause.kind in CONSTRAINTS
-    return (cause.kind, cause.id, cause.resource or owner) == (gone.kind, gone.id, gone.resource or of)
+def _has_same_source(cause: ScoreCause, owner: str, removed: ScoreCause, removed_owner: str) -> bool:
+    """Return whether two terms have the same source."""
+    if removed.kind in CONSTRAINTS and removed.id:
+        return cause.id == removed.id and cause.kind in CONSTRAINTS
+    return (cause.kind, cause.id, cause.resource or owner) == (
+        removed.kind,
+        removed.id,
+        removed.resource or removed_owner,
+    )
 
 
-def _base(resource: Resource) -> str:
+def _get_status_name(resource: Resource) -> str:
     return resource.attribute_name if resource.unique else resource.configured_id
 
 
 def _without_constraint(cib: Cib, id: str) -> Cib | None:
-    for each in cib.constraints.children:
-        if each.id == id:
+    for child in cib.constraints.children:
+        if child.id == id:
             return cib_edits.remove_element(cib, id)
     return None
 
 
 def _with_meta(cib: Cib, resource: Resource, name: str, value: str) -> Cib:
-    """The resource's own option counts before that of what it belongs to."""
+    """Set a meta-attribute on the resource itself, which overrides its parents."""
     return cib_edits.set_meta_attribute(cib, resource.configured_id, name, value)
 
 
 def _without_meta(cib: Cib, resource: Resource, name: str) -> Cib | None:
-    found = cib.by_id(resource.configured_id)
-    for sets in found.all("meta_attributes") if found is not None else ():
-        for pair in sets.all("nvpair"):
+    element = cib.by_id(resource.configured_id)
+    for block in element.all("meta_attributes") if element is not None else ():
+        for pair in block.all("nvpair"):
             if pair.get("name") == name:
                 return cib.edit(pair, None)
     return None
 
 
 def _without_attributes(cib: Cib, node: str, pattern: str) -> Cib | None:
-    """Without the attributes of a node whose names match, be they transient or permanent."""
+    """Remove a node's matching attributes, transient or permanent."""
     matching = re.compile(pattern)
     changed = cib
     for holder in [*cib.status.all("node_state"), *cib.nodes.all("node")]:
         if holder.get("uname") == node:
-            for each in list(holder.walk()):
-                if each.tag == "nvpair" and matching.fullmatch(each.get("name") or ""):
-                    changed = changed.edit(each, None)
+            for element in list(holder.walk()):
+                if element.tag == "nvpair" and matching.fullmatch(element.get("name") or ""):
+                    changed = changed.edit(element, None)
     return None if changed is cib else changed
 
 
 def _without_entry(cib: Cib, resource: str, entry: str) -> Cib | None:
-    for each in _entries(cib, resource):
-        if each.id == entry:
-            return cib.edit(each, None)
+    for operation in _entries(cib, resource):
+        if operation.id == entry:
+            return cib.edit(operation, None)
     return None
 
 
@@ -175,15 +180,15 @@ def _entries(cib: Cib, resource: str) -> Iterable[Element]:
 
 
 def _without_exclusive(cib: Cib, resource: Resource) -> Cib | None:
-    names = {each.configured_id for each in iter_lineage(resource)}
-    for each in cib.constraints.all("rsc_location"):
-        if each.get("rsc") in names and each.get("resource-discovery") == "exclusive":
-            return cib.edit(each, None)
+    names = {ancestor.configured_id for ancestor in iter_lineage(resource)}
+    for location in cib.constraints.all("rsc_location"):
+        if location.get("rsc") in names and location.get("resource-discovery") == "exclusive":
+            return cib.edit(location, None)
     return None
 
 
 def _without_node_score(cib: Cib, node: str) -> Cib | None:
-    for each in cib.nodes.all("node"):
-        if each.get("uname") == node and each.get("score") is not None:
-            return cib.edit(each, each.with_attributes({"score": None}))
+    for element in cib.nodes.all("node"):
+        if element.get("uname") == node and element.get("score") is not None:
+            return cib.edit(element, element.with_attributes({"score": None}))
     return None

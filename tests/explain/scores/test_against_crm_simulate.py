@@ -1,9 +1,8 @@
-"""Receipts are true: take out what a line names, and the real ``crm_simulate`` gives what the other lines add up to.
+"""After removing the source of a score term, the real ``crm_simulate`` prints the sum of the other terms.
 
-The score that is left follows from the receipt as long as everybody else that it names, and the other instances of
-its own clone, stay where they are, and no line comes or goes by itself (a colocation that was set aside counts again,
-stickiness counts once the resource is managed). Where that is not so, the new receipt is asked; it has to give the
-real program's score in any case.
+This holds while the other named resources stay in place and no term appears or disappears as a side effect.
+Otherwise
+the new breakdown must match the real score.
 """
 
 from __future__ import annotations
@@ -40,128 +39,134 @@ KINDS = frozenset(CauseKind) - {
     CauseKind.FLOOR,
     CauseKind.LAUNCHER,
 }
-"""The kinds of lines behind which something stands in the document."""
+"""The kinds of term that have a removable source."""
 
 
 @dataclass(slots=True)
 class BreakdownVerifier:
-    """The real program, asked about a document and about the same without what a line names."""
+    """Compares breakdowns with the real program before and after removing each term."""
 
     path: Path
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
 
     def scores(self, cib: Cib) -> dict[tuple[str, str], int]:
-        """(resource, node) -> the last score that the real program prints."""
+        """Return the last score that the real program prints for each (resource, node)."""
         self.path.write_text(cib.text(), encoding="utf-8")
         lines = run_real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout.splitlines()
-        found = (SCORE.search(line) for line in lines)
-        return {(each[1], each[2]): parse_score(each[3]) for each in found if each is not None}
+        matches = (SCORE.search(line) for line in lines)
+        return {(match[1], match[2]): parse_score(match[3]) for match in matches if match is not None}
 
     def document(self, cib: Cib, now: int, chosen: Iterable[tuple[str, str]] | None = None) -> None:
-        """Judge all lines of the chosen receipts (of all, if not said) that the real program agrees with."""
+        """Verify all terms of the chosen breakdowns, by default all, whose total matches the real score."""
         decision = schedule(cib, now, explain=True)
-        bills, truth = ScoreIndex(decision.scores), self.scores(cib)
-        for resource, node in chosen if chosen is not None else pairs(decision):
-            receipt = bills.get_breakdown(resource, node)
-            if receipt.score is None or truth.get((resource, node)) != receipt.score:
-                self.tally["", "other version"] += receipt.score is not None
+        index, real_scores = ScoreIndex(decision.scores), self.scores(cib)
+        for resource, node in chosen if chosen is not None else list_pairs(decision):
+            breakdown = index.get_breakdown(resource, node)
+            if breakdown.score is None or real_scores.get((resource, node)) != breakdown.score:
+                self.tally["", "other version"] += breakdown.score is not None
                 continue
-            assert sum_of(receipt.causes) == receipt.score
-            for cause in receipt.causes:
-                self.line(decision, receipt, cause, now)
+            assert sum_of(breakdown.causes) == breakdown.score
+            for cause in breakdown.causes:
+                self.line(decision, breakdown, cause, now)
 
-    def line(self, decision: Decision, receipt: ScoreBreakdown, cause: ScoreCause, now: int) -> None:
-        """Judge one line."""
-        changed = remove_cause(decision.cluster, cause, receipt.resource, receipt.node)
+    def line(self, decision: Decision, breakdown: ScoreBreakdown, cause: ScoreCause, now: int) -> None:
+        """Verify one term."""
+        changed = remove_cause(decision.cluster, cause, breakdown.resource, breakdown.node)
         if changed is None:
             self.tally[cause.kind, "cannot go"] += 1
             return
-        truth = self.scores(changed)
-        if not truth:
+        real_scores = self.scores(changed)
+        if not real_scores:
             self.tally[cause.kind, "refused"] += 1
             return
-        expected, actual = predict_score(receipt, cause), truth.get((receipt.resource, receipt.node))
+        expected, actual = predict_score(breakdown, cause), real_scores.get((breakdown.resource, breakdown.node))
         if expected is not None and expected == actual:
             self.tally[cause.kind, "as predicted"] += 1
             return
         after = schedule(changed, now, explain=True)
-        again = ScoreIndex(after.scores).get_breakdown(receipt.resource, receipt.node)
-        if again.score != actual:  # instances are numbered differently by the older program
-            assert decision.cluster.resource(receipt.resource).in_clone is not None, (str(receipt), cause, actual)  # type: ignore[union-attr]
+        updated = ScoreIndex(after.scores).get_breakdown(breakdown.resource, breakdown.node)
+        if updated.score != actual:  # instances are numbered differently by the older program
+            assert decision.cluster.resource(breakdown.resource).in_clone is not None, (str(breakdown), cause, actual)  # type: ignore[union-attr]
             self.tally[cause.kind, "other version"] += 1
             return
-        assert expected is None or _shifted(decision, after, receipt, again, cause), (str(receipt), cause, actual)
+        assert expected is None or _has_side_effects(decision, after, breakdown, updated, cause), (
+            str(breakdown),
+            cause,
+            actual,
+        )
         self.tally[cause.kind, "shifted"] += 1
 
 
-def _shifted(before: Decision, after: Decision, old: ScoreBreakdown, new: ScoreBreakdown, gone: ScoreCause) -> bool:
-    """Whether something else on the receipt changed: others have moved, or lines have come or gone by themselves."""
+def _has_side_effects(
+    before: Decision, after: Decision, old: ScoreBreakdown, new: ScoreBreakdown, gone: ScoreCause
+) -> bool:
+    """Return whether other resources moved or other terms appeared."""
     if new.score is None:
         return True
     own = before.cluster.resource(old.resource)
     named = {cause.resource for _, cause in old.flatten() if cause.resource}
     if own is not None and own.in_clone is not None:
         named |= {leaf.id for leaf in own.top.leaves()} - {own.id}
-    if own is not None and _active(before, own.id) != _active(after, own.id):
+    if own is not None and _list_active_nodes(before, own.id) != _list_active_nodes(after, own.id):
         return True
-    if any(_places(before, name) != _places(after, name) for name in named):
+    if any(_list_assigned_nodes(before, name) != _list_assigned_nodes(after, name) for name in named):
         return True
     lines = {(cause.kind, cause.id, cause.resource, cause.detail) for cause in old.causes}
     return any((cause.kind, cause.id, cause.resource, cause.detail) not in lines for cause in new.causes)
 
 
-def _active(decision: Decision, name: str) -> list[str]:
-    found = decision.cluster.resource(name)
-    return [node.name for node in found.active_on] if found is not None else []
+def _list_active_nodes(decision: Decision, name: str) -> list[str]:
+    resource = decision.cluster.resource(name)
+    return [node.name for node in resource.active_on] if resource is not None else []
 
 
-def _places(decision: Decision, name: str) -> list[str]:
-    found = decision.cluster.resource(name)
-    return [node.name for node in found.assigned_nodes] if found is not None else []
+def _list_assigned_nodes(decision: Decision, name: str) -> list[str]:
+    resource = decision.cluster.resource(name)
+    return [node.name for node in resource.assigned_nodes] if resource is not None else []
 
 
-def pairs(decision: Decision) -> list[tuple[str, str]]:
-    """Every primitive and every node."""
+def list_pairs(decision: Decision) -> list[tuple[str, str]]:
+    """Return all (primitive, node) pairs."""
     return [(leaf.id, node.name) for leaf in decision.cluster.leaves() for node in decision.cluster.nodes]
 
 
-def right(tally: Counter[tuple[str, str]]) -> int:
-    """How many lines came out exactly as the receipt says."""
+def count_predicted(tally: Counter[tuple[str, str]]) -> int:
+    """Return the number of terms that were predicted exactly."""
     return sum(count for (_, verdict), count in tally.items() if verdict == "as predicted")
 
 
 @pytest.fixture
-def judge(tmp_path: Path) -> BreakdownVerifier:
+def verifier(tmp_path: Path) -> BreakdownVerifier:
     require_program("crm_simulate")
     return BreakdownVerifier(tmp_path / "cib.xml")
 
 
 @pytest.mark.differential
-def test_receipts_of_clusters_written_by_hand_are_true(judge: BreakdownVerifier) -> None:
+def test_handwritten_clusters(verifier: BreakdownVerifier) -> None:
     for cib in corpus().values():
-        judge.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)
-    shown = {kind for (kind, verdict), count in judge.tally.items() if verdict == "as predicted" and count}
-    assert shown == {str(kind) for kind in KINDS}, judge.tally
-    assert right(judge.tally) >= 100, (right(judge.tally), judge.tally)
-    assert judge.tally["", "other version"] < 5
+        verifier.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)
+    shown = {kind for (kind, verdict), count in verifier.tally.items() if verdict == "as predicted" and count}
+    assert shown == {str(kind) for kind in KINDS}, verifier.tally
+    assert count_predicted(verifier.tally) >= 100, (count_predicted(verifier.tally), verifier.tally)
+    assert verifier.tally["", "other version"] < 5
 
 
 @pytest.mark.differential
-def test_receipts_of_drawn_clusters_are_true(judge: BreakdownVerifier) -> None:
+def test_generated_clusters(verifier: BreakdownVerifier) -> None:
     @make_settings(60)
     @given(clusters(ClusterFeatures(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
     def check(cib: Cib, chance: random.Random) -> None:
-        found = pairs(schedule(cib, NOW))
-        judge.document(cib, NOW, chance.sample(found, min(4, len(found))))
+        found = list_pairs(schedule(cib, NOW))
+        verifier.document(cib, NOW, chance.sample(found, min(4, len(found))))
 
     check()
-    lines = sum(count for (_, verdict), count in judge.tally.items() if verdict in ("as predicted", "shifted"))
-    assert right(judge.tally) >= max(100, 0.85 * lines), judge.tally
+    lines = sum(count for (_, verdict), count in verifier.tally.items() if verdict in ("as predicted", "shifted"))
+    assert count_predicted(verifier.tally) >= max(100, 0.85 * lines), verifier.tally
 
 
 @pytest.mark.differential
 @pytest.mark.unpublished
-def test_receipts_of_recorded_clusters_are_true(judge: BreakdownVerifier) -> None:
+def test_recorded_clusters(verifier: BreakdownVerifier) -> None:
     recorded = [*list_recordings("real-cluster", "*/cib.xml"), *list_recordings("pacemaker-cts", "xml/*.xml")[::9]]
     chance = random.Random(1)
     for path in recorded:
@@ -169,8 +174,8 @@ def test_receipts_of_recorded_clusters_are_true(judge: BreakdownVerifier) -> Non
         now = int(cib.root.get("execution-date") or NOW)
         cib = cib.with_root_attributes({"execution-date": str(now)})
         try:
-            found = pairs(schedule(cib, now))
+            found = list_pairs(schedule(cib, now))
         except Unsupported:
             continue
-        judge.document(cib, now, chance.sample(found, min(6, len(found))))
-    assert right(judge.tally) >= 100, judge.tally
+        verifier.document(cib, now, chance.sample(found, min(6, len(found))))
+    assert count_predicted(verifier.tally) >= 100, verifier.tally

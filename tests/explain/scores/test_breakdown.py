@@ -1,4 +1,4 @@
-"""Receipts: what a score is made of, down to the failure behind it."""
+"""Tests for score breakdowns."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ def session() -> Session:
 
 
 @pytest.mark.parametrize(("resource", "node"), list(product(["vip", "httpd", "ping:0", "ping:1"], ["node1", "node2"])))
-def test_every_receipt_adds_up_to_the_scheduler_s_score(session: Session, resource: str, node: str) -> None:
-    bill = session.why(resource, node)
+def test_terms_add_up_to_scheduler_score(session: Session, resource: str, node: str) -> None:
+    breakdown = session.why(resource, node)
     decisive = [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
-    assert decisive[-1:] == [bill.score]
-    assert bill.score == sum_of(bill.causes)
+    assert decisive[-1:] == [breakdown.score]
+    assert breakdown.score == sum_of(breakdown.causes)
 
 
-def test_the_failure_of_a_follower_is_named(session: Session) -> None:
+def test_failure_of_dependent_is_named(session: Session) -> None:
     text = str(session.why("vip", "node1"))
     assert text.startswith("vip on node1: -INFINITY")
     assert "httpd" in text
@@ -39,7 +39,7 @@ def test_the_failure_of_a_follower_is_named(session: Session) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_every_cause_has_its_words(lang: str) -> None:
+def test_every_cause_kind_has_a_message(lang: str) -> None:
     assert all(translate(f"cause.{kind}", lang, id="", resource="") for kind in CauseKind)
 
 

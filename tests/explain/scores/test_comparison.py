@@ -1,4 +1,4 @@
-"""Bills side by side: the winner, the margin, and what is due."""
+"""Tests for comparing a resource's scores across nodes."""
 
 from __future__ import annotations
 
@@ -16,35 +16,35 @@ def start() -> Session:
     return Session("tutorial")
 
 
-def asked(session: Session, resource: str) -> ResourceScores:
+def compare(session: Session, resource: str) -> ResourceScores:
     cib = session.cib()
     assert cib is not None
     return compare_scores(cib, int(session.timestamp()), resource)
 
 
-def test_every_primitive_and_instance_can_be_compared(start: Session) -> None:
+def test_primitives_and_instances_can_be_compared(start: Session) -> None:
     assert list_primitives(start.cib(), int(start.timestamp())) == ["vip", "httpd", "ping:0", "ping:1"]  # type: ignore[arg-type]
     with pytest.raises(KeyError, match="no such resource"):
-        asked(start, "web")
+        compare(start, "web")
 
 
 @pytest.mark.parametrize("resource", ["vip", "httpd"])
-def test_the_winner_is_where_it_truly_runs(start: Session, resource: str) -> None:
+def test_assigned_node_matches_running_node(start: Session, resource: str) -> None:
     session = start.fork("test")
     for _ in range(3):
-        found = asked(session, resource)
+        found = compare(session, resource)
         assert session.running()[resource] == [found.node]
         assert found.actions == ()
         session.run("node1", KILL)
         session.settle()
-    found = asked(session, resource)
+    found = compare(session, resource)
     assert found.node == "node2"
-    loser = next(each for each in found.breakdowns if each.node == "node1")
+    loser = next(breakdown for breakdown in found.breakdowns if breakdown.node == "node1")
     assert found.compute_margin(loser) == INFINITY
 
 
-def test_a_stop_that_is_due_waits_for_the_member_above(start: Session) -> None:
+def test_planned_stop_waits_for_later_group_member(start: Session) -> None:
     session = start.fork("test")
     session.run("node1", "crm resource stop web")
-    due = {deed.name: deed for deed in asked(session, "vip").actions}
+    due = {action.name: action for action in compare(session, "vip").actions}
     assert due["stop vip"].waits_for == ("stop httpd",)
