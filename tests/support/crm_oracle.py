@@ -19,7 +19,7 @@ from hasim.tools.crm import crm
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 
-SERVER = Path(__file__).with_name("crm_server.py")
+SERVER = Path(__file__).with_name("crm_fork_server.py")
 
 
 @dataclass(frozen=True, slots=True)

@@ -88,7 +88,7 @@ class RealPcs:
     @cached_property
     def _process(self) -> subprocess.Popen[str]:
         python = Path(self._program).read_text(encoding="utf-8").split("\n")[0].removeprefix("#!").split()[0]
-        script = Path(__file__).with_name("pcs_fork.py")
+        script = Path(__file__).with_name("pcs_fork_server.py")
         return subprocess.Popen(
             [python, str(script)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, cwd=self.path.parent
         )

@@ -91,7 +91,7 @@ class _RuleParser:
         raise RuleSyntaxError(self.at)
 
     def accept_keyword(self, *words: str) -> str:
-        """Like `keyword`, but empty if none of the words follows."""
+        """Like `take_keyword`, but empty if none of the words follows."""
         start = self.at
         try:
             return self.take_keyword(*words)
