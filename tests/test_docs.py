@@ -105,14 +105,15 @@ def test_every_name_that_is_imported_is_there(page: Path) -> None:
     assert [(module, name) for module, name in named if not hasattr(import_module(module), name)] == []
 
 
-def test_the_design_page_lists_the_enforced_layers() -> None:
+def test_the_architecture_page_lists_the_enforced_layers() -> None:
     rows = re.findall(
-        r"(?m)^\| ((?:`[a-z]+(?:/|\.py)`(?:, )?)+) \|", (ROOT / "docs" / "design.md").read_text(encoding="utf-8")
+        r"(?m)^\| ((?:`[a-z0-9_]+(?:/|\.py)`(?:, )?)+) \|",
+        (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8"),
     )
     contract = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["importlinter"][
         "contracts"
     ][0]
-    assert [" | ".join(re.findall(r"`([a-z]+)", row)) for row in rows] == contract["layers"]
+    assert [" | ".join(re.findall(r"`([a-z0-9_]+)", row)) for row in rows] == contract["layers"]
 
 
 def test_the_scheduler_is_told_module_by_module() -> None:
