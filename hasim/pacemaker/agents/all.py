@@ -10,5 +10,5 @@ from hasim.pacemaker.agents.base import list_agents
 
 __all__ = ["list_agents"]
 
-for _module in sorted(each.name for each in walk_packages(agents.__path__, f"{agents.__name__}.")):
+for _module in sorted(info.name for info in walk_packages(agents.__path__, f"{agents.__name__}.")):
     import_module(_module)

@@ -29,8 +29,8 @@ MOST_INSTANCES = 10_000
 """A clone-max beyond this can only be a mistake, and would not fit into memory."""
 _ONLY_OCF_KNOWS = frozenset({"ocf", "stonith"})
 """Agent classes that support globally unique clones."""
-_MULTIPLE_ACTIVE = {each.value: each for each in MultipleActive}
-_REQUIRES = {each.value: each for each in Requires}
+_MULTIPLE_ACTIVE = {member.value: member for member in MultipleActive}
+_REQUIRES = {member.value: member for member in Requires}
 
 
 def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
