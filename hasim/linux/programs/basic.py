@@ -60,10 +60,12 @@ def sleep(context: MachineContext, arguments: list[str]) -> int:
     seconds = 0.0
     if not arguments:
         raise CommandUsageError("sleep: missing operand\nTry 'sleep --help' for more information.")
-    for each in arguments:
-        match = re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", each)
+    for argument in arguments:
+        match = re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", argument)
         if match is None:
-            raise CommandUsageError(f"sleep: invalid time interval '{each}'\nTry 'sleep --help' for more information.")
+            raise CommandUsageError(
+                f"sleep: invalid time interval '{argument}'\nTry 'sleep --help' for more information."
+            )
         seconds += float(match[1]) * {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}[match[2]]
     context.wait(seconds)
     return 0
@@ -86,17 +88,17 @@ def env(context: MachineContext, arguments: list[str]) -> int:
 @command("sudo")
 def sudo(context: MachineContext, arguments: list[str]) -> int:
     """sudo COMMAND...: only runs the command, since every user is root already."""
-    given = getopt("sudo", arguments, "", idle="E H n", permute=False)
-    if not given.operands:
+    parsed = getopt("sudo", arguments, "", idle="E H n", permute=False)
+    if not parsed.operands:
         raise CommandUsageError("usage: sudo [-EHn] command")
-    return context.execute(given.operands, context.stdin)
+    return context.execute(parsed.operands, context.stdin)
 
 
 @command("passwd")
 def passwd(context: MachineContext, arguments: list[str]) -> int:
     """passwd [--stdin] [USER]: accepts any password, since nothing here asks for one."""
-    given = getopt("passwd", arguments, "", idle="stdin", refused="l u d S e lock unlock delete status expire")
-    user = given.operands[0] if given.operands else "root"
+    parsed = getopt("passwd", arguments, "", idle="stdin", refused="l u d S e lock unlock delete status expire")
+    user = parsed.operands[0] if parsed.operands else "root"
     passwords = context.tree.read("/etc/passwd") if context.tree.is_file("/etc/passwd") else ""
     if not any(line.startswith(f"{user}:") for line in passwords.splitlines()):
         return context.fail(f"passwd: Unknown user name '{user}'.")
@@ -107,8 +109,8 @@ def passwd(context: MachineContext, arguments: list[str]) -> int:
 @command("su")
 def su(context: MachineContext, arguments: list[str]) -> int:
     """su [-] [USER] [-c COMMAND]: runs the command, or goes on as before, since every user is root here."""
-    given = getopt("su", [word for word in arguments if word != "-"], "c:", ("command=",), idle="l login s= m p")
-    text = given.get("c") or given.get("command")
+    parsed = getopt("su", [word for word in arguments if word != "-"], "c:", ("command=",), idle="l login s= m p")
+    text = parsed.get("c") or parsed.get("command")
     return context.execute(["sh", "-c", text], context.stdin) if text else 0
 
 
@@ -127,8 +129,8 @@ def service(context: MachineContext, arguments: list[str]) -> int:
 _UNITS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
-def _seconds(text: str) -> float | None:
-    """The seconds in a time span such as ``90``, ``1.5m`` or ``2h``; None if the text is not a time span."""
+def _parse_seconds(text: str) -> float | None:
+    """Parse a time span such as ``90``, ``1.5m`` or ``2h`` into seconds, or return None."""
     match = re.fullmatch(r"(\d+(?:\.\d*)?|\.\d+)([smhd]?)", text)
     return float(match[1]) * _UNITS[match[2]] if match else None
 
@@ -139,62 +141,59 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 
     Raises Unsupported if the command took longer than that, since it cannot be stopped.
     """
-    given = getopt("timeout", arguments, "", idle="s= signal= k= kill-after=", permute=False)
-    if len(given.operands) < 2:
+    parsed = getopt("timeout", arguments, "", idle="s= signal= k= kill-after=", permute=False)
+    if len(parsed.operands) < 2:
         return 125
-    limit = _seconds(given.operands[0])
+    limit = _parse_seconds(parsed.operands[0])
     if limit is None:
-        raise CommandUsageError(f"timeout: invalid time interval '{given.operands[0]}'", 125)
+        raise CommandUsageError(f"timeout: invalid time interval '{parsed.operands[0]}'", 125)
     begin = context.stage.time
-    status = context.execute(given.operands[1:], context.stdin)
+    status = context.execute(parsed.operands[1:], context.stdin)
     if limit and context.stage.time - begin > limit * 1000:
-        raise Unsupported(f"timeout ending a command, which took more than {given.operands[0]} and is done")
+        raise Unsupported(f"timeout ending a command, which took more than {parsed.operands[0]} and is done")
     return status
 
 
 @command("watch")
 def watch(context: MachineContext, arguments: list[str]) -> int:
     """watch [-n SECONDS] COMMAND...: runs the command once."""
-    given = getopt("watch", arguments, "", idle="n= interval= d differences", permute=False)
-    return context.execute(["bash", "-c", " ".join(given.operands)], "")
+    parsed = getopt("watch", arguments, "", idle="n= interval= d differences", permute=False)
+    return context.execute(["bash", "-c", " ".join(parsed.operands)], "")
 
 
-def _items(text: str) -> tuple[list[str], str]:
-    """The words of a text, and an error message, or "", for a quote that is not closed.
-
-    Quotes and backslashes keep whitespace in a word.
-    """
-    found: list[str] = []
+def _split_items(text: str) -> tuple[list[str], str]:
+    """Split text into words, honoring quotes and backslashes. Also returns an error for an unclosed quote, or ""."""
+    items: list[str] = []
     for match in re.finditer(r"""(?:'[^'\n]*'|"[^"\n]*"|\\.|[^\s'"\\])+|['"]""", text, re.DOTALL):
         if text[match.end() : match.end() + 1] in ("'", '"') or match[0] in ("'", '"'):
             kind = "single" if "'" in (match[0], text[match.end() : match.end() + 1]) else "double"
-            return found, f"unmatched {kind} quote; by default quotes are special to xargs unless you use the -0 option"
-        found.append(re.sub(r"""'([^']*)'|"([^"]*)"|\\(.)""", lambda m: next(filter(None, m.groups()), ""), match[0]))
-    return found, ""
+            return items, f"unmatched {kind} quote; by default quotes are special to xargs unless you use the -0 option"
+        items.append(re.sub(r"""'([^']*)'|"([^"]*)"|\\(.)""", lambda m: next(filter(None, m.groups()), ""), match[0]))
+    return items, ""
 
 
 @command("xargs")
 def xargs(context: MachineContext, arguments: list[str]) -> int:
     """xargs [-n NUMBER] [-L LINES] [-r] [-0] [-d SEPARATOR] [-I NAME] COMMAND..."""
-    given = getopt("xargs", arguments, "n:rI:0td:L:", permute=False)
-    words, fault = given.operands or ["echo"], ""
-    if given.get("I"):
-        runs = [[word.replace(given.get("I"), line) for word in words] for line in split_lines(context.stdin) if line]
+    parsed = getopt("xargs", arguments, "n:rI:0td:L:", permute=False)
+    words, fault = parsed.operands or ["echo"], ""
+    if parsed.get("I"):
+        runs = [[word.replace(parsed.get("I"), line) for word in words] for line in split_lines(context.stdin) if line]
     else:
-        separator = "\0" if "0" in given else unescape(given.get("d"))
+        separator = "\0" if "0" in parsed else unescape(parsed.get("d"))
         if separator:
             items = context.stdin.removesuffix(separator).split(separator) if context.stdin else []
         else:
-            items, fault = _items(context.stdin)
-        if "L" in given:
+            items, fault = _split_items(context.stdin)
+        if "L" in parsed:
             raise Unsupported("xargs -L")
-        size = parse_integer("xargs", given.get("n") or str(len(items) or 1), "invalid number for -n option") or 1
-        groups = [items[i : i + size] for i in range(0, len(items), size)] or ([] if "r" in given or fault else [[]])
+        size = parse_integer("xargs", parsed.get("n") or str(len(items) or 1), "invalid number for -n option") or 1
+        groups = [items[i : i + size] for i in range(0, len(items), size)] or ([] if "r" in parsed or fault else [[]])
         groups = groups[: len(items) // size] if fault else groups
         runs = [[*words, *group] for group in groups]
     status = 0
     for run in runs:
-        if "t" in given:
+        if "t" in parsed:
             context.err(" ".join(run) + "\n")
         status = 123 if context.execute(run, "") else status
     return context.fail(f"xargs: {fault}") if fault else status
@@ -203,15 +202,15 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
 @command("bash", "sh")
 def bash(context: MachineContext, arguments: list[str]) -> int:
     """bash -c TEXT [NAME [ARGUMENT...]] | FILE [ARGUMENT...] | -s"""
-    given = getopt("bash", arguments, "c:exsu", idle="l login i", status=2, permute=False)
+    parsed = getopt("bash", arguments, "c:exsu", idle="l login i", status=2, permute=False)
     state = context.fresh_state(context.node)
     state.variables.update(context.environment)
     state.exported |= set(context.environment)
     state.cwd, state.aliases = context.cwd, {}
-    operands = list(given.operands)
-    if "c" in given:
-        text, state.name = given.get("c"), operands.pop(0) if operands else "bash"
-    elif operands and "s" not in given:
+    operands = list(parsed.operands)
+    if "c" in parsed:
+        text, state.name = parsed.get("c"), operands.pop(0) if operands else "bash"
+    elif operands and "s" not in parsed:
         state.name = operands.pop(0)
         try:
             text = context.tree.read(resolve_operand(context, state.name))
@@ -220,8 +219,10 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
     else:
         text, state.name = context.stdin, "bash"
     state.positional = operands
-    state.options |= {name for letter, name in (("e", "errexit"), ("x", "xtrace"), ("u", "nounset")) if letter in given}
-    stdin = context.stdin if "c" in given or (given.operands and "s" not in given) else ""
+    state.options |= {
+        name for letter, name in (("e", "errexit"), ("x", "xtrace"), ("u", "nounset")) if letter in parsed
+    }
+    stdin = context.stdin if "c" in parsed or (parsed.operands and "s" not in parsed) else ""
     return context.run_text(
         context.node, text, state, CommandStreams(InputStream(stdin), {1: context.out, 2: context.err})
     )

@@ -1,4 +1,4 @@
-"""The common parts of the base system's programs: registration, GNU-style options, and reading of input files."""
+"""Shared infrastructure for base system programs: registration, GNU-style option parsing and input files."""
 
 from __future__ import annotations
 
@@ -74,19 +74,19 @@ class ParsedOptions:
     operands: list[str] = field(default_factory=list)
 
     def __contains__(self, name: str) -> bool:
-        return any(each == name for each, _ in self.options)
+        return any(option == name for option, _ in self.options)
 
     def has(self, *names: str) -> bool:
         """Whether any of these options was given."""
         return any(name in self for name in names)
 
     def get(self, name: str, default: str = "") -> str:
-        """The last value of an option, or the default if it was not given."""
-        return next((value for each, value in reversed(self.options) if each == name), default)
+        """Return the last value of an option, or the default."""
+        return next((value for option, value in reversed(self.options) if option == name), default)
 
     def get_all(self, name: str) -> list[str]:
-        """All values of an option, in order."""
-        return [value for each, value in self.options if each == name]
+        """Return all values of an option, in order."""
+        return [value for option, value in self.options if option == name]
 
 
 def getopt(
@@ -108,39 +108,39 @@ def getopt(
     ``status`` is the exit status for a UsageFault. Without ``permute`` the options end at the first operand.
     """
     marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
-    known = {
+    specs = {
         f"-{letter}": (letter, OptionArity.VALUE if mark else OptionArity.NOTHING)
         for letter, mark in _LETTERS.findall(short)
     }
-    for each in (*long, *idle.split(), *refused.split()):
-        option = each.rstrip("=?")
-        known[f"-{option}" if len(option) == 1 else f"--{option}"] = option, marks.get(each[-1], OptionArity.NOTHING)
+    for spec in (*long, *idle.split(), *refused.split()):
+        option = spec.rstrip("=?")
+        specs[f"-{option}" if len(option) == 1 else f"--{option}"] = option, marks.get(spec[-1], OptionArity.NOTHING)
     try:
-        options, operands = read_options(known, arguments, getopt=True, permute=permute)
+        options, operands = read_options(specs, arguments, getopt=True, permute=permute)
     except OptionError as error:
-        raise CommandUsageError(f"{name}: {error.getopt}{_try(name)}", status) from None
-    strange = {each.rstrip("=?") for each in refused.split()}
+        raise CommandUsageError(f"{name}: {error.getopt}{_format_help_hint(name)}", status) from None
+    strange = {spec.rstrip("=?") for spec in refused.split()}
     for option, _ in options:
         if option in strange:
             raise Unsupported(f"{name} {'-' if len(option) == 1 else '--'}{option}")
     return ParsedOptions([(option, value or "") for option, value in options], operands)
 
 
-def _try(name: str) -> str:
+def _format_help_hint(name: str) -> str:
     return f"\nTry '{name} --help' for more information."
 
 
 def parse_integer(name: str, text: str, what: str, status: int = 1) -> int:
-    """An integer from the command line; raises UsageFault with the message ``what`` if it is not one."""
+    """Parse an integer argument, raising CommandUsageError with the message ``what`` if it is invalid."""
     if not text.lstrip("-").isdigit():
         raise CommandUsageError(f"{name}: {what}: '{text}'", status)
     return int(text)
 
 
 def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> tuple[list[tuple[str, str]], int]:
-    """The names and texts of the files in operands, and exit status 1 if one could not be read, else 0.
+    """Return the names and contents of the operand files, and exit status 1 if any is unreadable.
 
-    ``-``, or no operand, is standard input.
+    ``-`` or no operand means standard input.
     """
     texts, status = [], 0
     for operand in operands or ["-"]:
@@ -155,7 +155,7 @@ def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> 
 
 
 def resolve_operand(context: ProgramContext, operand: str) -> str:
-    """An operand as an absolute path. A slash at its end is kept, since it requires a directory."""
+    """Return an operand's absolute path, keeping a trailing slash because it requires a directory."""
     path = normalize_path(operand, context.cwd)
     return path + "/" if operand.endswith("/") and path != "/" else path
 
@@ -166,6 +166,6 @@ def read(context: MachineContext, operand: str) -> str:
 
 
 def split_lines(text: str) -> list[str]:
-    """The lines of a text, without their line ends."""
+    """Split text into lines without their line endings."""
     lines = text.split("\n")
     return lines[:-1] if lines[-1] == "" else lines

@@ -25,14 +25,14 @@ _LETTERS = {FileType.FILE: "-", FileType.DIRECTORY: "d", FileType.LINK: "l", Fil
 
 
 def format_mode(entry: FileEntry) -> str:
-    """The type and permission bits as ``ls -l`` shows them, such as ``-rw-r--r--``."""
-    bits = "".join(letter if entry.mode >> (8 - place) & 1 else "-" for place, letter in enumerate("rwxrwxrwx"))
+    """Format the type and permission bits as ``ls -l`` does, such as ``-rw-r--r--``."""
+    bits = "".join(letter if entry.mode >> (8 - position) & 1 else "-" for position, letter in enumerate("rwxrwxrwx"))
     if entry.mode & 0o1000:
         bits = bits[:-1] + ("t" if bits[-1] == "x" else "T")
     return _LETTERS[entry.kind] + bits
 
 
-def _date(context: MachineContext, mtime: float) -> str:
+def _format_mtime(context: MachineContext, mtime: float) -> str:
     """The modification time as ``ls -l`` shows it: with the time of day for a recent file, else with the year."""
     moment = to_local_time(mtime, context.stage.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
@@ -43,18 +43,18 @@ def _date(context: MachineContext, mtime: float) -> str:
 @command("ls")
 def ls(context: MachineContext, arguments: list[str]) -> int:
     """ls [-laAdRtrhFpS] [FILE...]; prints one name per line, as the real one does into a pipe."""
-    given = getopt(
+    parsed = getopt(
         "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), idle="1 color?", refused="i Z n o full-time", status=2
     )
-    listing = _Listing(context, given)
-    return listing.run(given.operands)
+    listing = _Listing(context, parsed)
+    return listing.run(parsed.operands)
 
 
 class _Listing:
-    def __init__(self, context: MachineContext, given: ParsedOptions) -> None:
+    def __init__(self, context: MachineContext, parsed: ParsedOptions) -> None:
         self.context = context
-        self.given = given
-        self.long = "l" in given
+        self.parsed = parsed
+        self.long = "l" in parsed
         self.printed = False
 
     def run(self, operands: list[str]) -> int:
@@ -69,19 +69,19 @@ class _Listing:
                     else f"ls: cannot access '{operand}': No such file or directory\n"
                 )
                 status = 2
-            elif entry.kind is FileType.DIRECTORY and "d" not in self.given:
+            elif entry.kind is FileType.DIRECTORY and "d" not in self.parsed:
                 folders.append(operand)
             else:
                 files.append((operand, entry))
         if files:
             self._print(files)
         for folder in folders:
-            self._folder(folder, len(operands) > 1 or self.given.has("R", "recursive"))
+            self._folder(folder, len(operands) > 1 or self.parsed.has("R", "recursive"))
         return status
 
     def _entry(self, operand: str) -> FileEntry | None:
         path = resolve_operand(self.context, operand)
-        follow = not (self.long or "d" in self.given) or operand.endswith("/")
+        follow = not (self.long or "d" in self.parsed) or operand.endswith("/")
         tree = self.context.tree
         return tree.find(path, follow=follow) or tree.find(path, follow=False)
 
@@ -89,26 +89,26 @@ class _Listing:
         tree, path = self.context.tree, resolve_operand(self.context, folder)
         if heading:
             self.context.out(f"{chr(10) if self.printed else ''}{folder}:\n")
-        names = [n for n in tree.listdir(path) if self.given.has("a", "A", "all") or not n.startswith(".")]
+        names = [n for n in tree.listdir(path) if self.parsed.has("a", "A", "all") or not n.startswith(".")]
         entries = [(name, tree.get_entry(f"{path.rstrip('/')}/{name}", follow=False)) for name in names]
-        if self.given.has("a", "all"):
+        if self.parsed.has("a", "all"):
             entries = [(".", tree.get_entry(path)), ("..", tree.get_entry(normalize_path(path + "/.."))), *entries]
         if self.long:
             blocks = sum(4 * -(-entry.size // 4096) for _, entry in entries if entry.kind is not FileType.LINK)
             self.context.out(f"total {blocks}\n")
         self._print(entries)
         self.printed = True
-        if self.given.has("R", "recursive"):
+        if self.parsed.has("R", "recursive"):
             for name, entry in entries:
                 if entry.kind is FileType.DIRECTORY and name not in (".", ".."):
                     self._folder(f"{folder.rstrip('/')}/{name}", True)
 
     def _print(self, entries: list[tuple[str, FileEntry]]) -> None:
-        if "t" in self.given:
+        if "t" in self.parsed:
             entries = sorted(entries, key=lambda item: -item[1].mtime)
-        if "S" in self.given:
+        if "S" in self.parsed:
             entries = sorted(entries, key=lambda item: -item[1].size)
-        if "r" in self.given:
+        if "r" in self.parsed:
             entries = entries[::-1]
         if self.long:
             self._print_long(entries)
@@ -127,13 +127,13 @@ class _Listing:
             arrow = f" -> {entry.target}" if entry.kind is FileType.LINK else self._mark(entry)
             owner = f"{entry.owner:<{owners}} {entry.group:<{groups}}"
             head = f"{format_mode(entry)} {self._links(entry):>{links}} {owner} {size:>{sizes}}"
-            self.context.out(f"{head} {_date(self.context, entry.mtime)} {name}{arrow}\n")
+            self.context.out(f"{head} {_format_mtime(self.context, entry.mtime)} {name}{arrow}\n")
 
     def _links(self, entry: FileEntry) -> int:
         return 2 if entry.kind is FileType.DIRECTORY else 1
 
     def _size(self, entry: FileEntry) -> str:
-        if "h" not in self.given or entry.size < 1024:
+        if "h" not in self.parsed or entry.size < 1024:
             return str(entry.size)
         size, unit = float(entry.size), 0
         while size >= 1024:
@@ -141,9 +141,9 @@ class _Listing:
         return f"{size:.1f}{' KMGT'[unit]}" if size < 10 else f"{size:.0f}{' KMGT'[unit]}"
 
     def _mark(self, entry: FileEntry) -> str:
-        if "p" in self.given and entry.kind is FileType.DIRECTORY:
+        if "p" in self.parsed and entry.kind is FileType.DIRECTORY:
             return "/"
-        if "F" not in self.given:
+        if "F" not in self.parsed:
             return ""
         if entry.kind is FileType.FILE:
             return "*" if entry.mode & 0o111 else ""
@@ -153,10 +153,10 @@ class _Listing:
 @command("stat")
 def stat(context: MachineContext, arguments: list[str]) -> int:
     """stat [-c FORMAT] FILE...; the formats %n %s %a %A %U %G %F %Y"""
-    given = getopt("stat", arguments, "Lc:", ("format=",))
+    parsed = getopt("stat", arguments, "Lc:", ("format=",))
     status = 0
-    for operand in given.operands:
-        entry = context.tree.find(resolve_operand(context, operand), follow="L" in given)
+    for operand in parsed.operands:
+        entry = context.tree.find(resolve_operand(context, operand), follow="L" in parsed)
         if entry is None:
             context.err(f"stat: cannot stat '{operand}': No such file or directory\n")
             status = 1
@@ -168,13 +168,13 @@ def stat(context: MachineContext, arguments: list[str]) -> int:
             "n": operand, "s": str(entry.size), "a": f"{entry.mode:o}", "A": format_mode(entry), "U": entry.owner,
             "G": entry.group, "F": kind, "Y": str(int(entry.mtime)),
         }  # fmt: skip
-        form = given.get("c") or given.get("format")
+        form = parsed.get("c") or parsed.get("format")
         form = form or "  File: %n\n  Size: %s\t%F\nAccess: (%a/%A)  Uid: %U  Gid: %G"
-        context.out(_formatted(form, values) + "\n")
+        context.out(_expand_format(form, values) + "\n")
     return status
 
 
-def _formatted(form: str, values: dict[str, str]) -> str:
+def _expand_format(form: str, values: dict[str, str]) -> str:
     pieces = form.split("%")
     return pieces[0] + "".join(values.get(piece[:1], f"%{piece[:1]}") + piece[1:] for piece in pieces[1:])
 
@@ -182,12 +182,12 @@ def _formatted(form: str, values: dict[str, str]) -> str:
 @command("readlink")
 def readlink(context: MachineContext, arguments: list[str]) -> int:
     """readlink [-f] FILE..."""
-    given = getopt("readlink", arguments, "fe", ("canonicalize",))
+    parsed = getopt("readlink", arguments, "fe", ("canonicalize",))
     status = 0
-    for operand in given.operands:
+    for operand in parsed.operands:
         path = normalize_path(operand, context.cwd)
         entry = context.tree.find(path, follow=False)
-        if given.has("f", "e", "canonicalize"):
+        if parsed.has("f", "e", "canonicalize"):
             context.out(context.tree.resolve(path) + "\n")
         elif entry is not None and entry.kind is FileType.LINK:
             context.out(entry.target + "\n")
@@ -234,21 +234,21 @@ _Test = Callable[[str, FileEntry], bool]
 def find(context: MachineContext, arguments: list[str]) -> int:
     """find [PATH...] [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l] [-maxdepth N] [-delete] [-print]"""
     words = list(arguments)
-    places = []
+    start_paths = []
     while words and not words[0].startswith(("-", "(", "!")):
-        places.append(words.pop(0))
+        start_paths.append(words.pop(0))
     search = _Search(context, words)
-    for place in places or ["."]:
-        if context.tree.find(resolve_operand(context, place), follow=place.endswith("/")):
-            search.run(place)
+    for start_path in start_paths or ["."]:
+        if context.tree.find(resolve_operand(context, start_path), follow=start_path.endswith("/")):
+            search.run(start_path)
         else:
-            context.err(f"find: '{place}': No such file or directory\n")
+            context.err(f"find: '{start_path}': No such file or directory\n")
             search.status = 1
     return search.status
 
 
 class _Search:
-    """One run of find. Its ``steps`` are the tests and actions in order; a path is left at the first that fails."""
+    """One run of find. ``steps`` are the tests and actions, which short-circuit for each path."""
 
     def __init__(self, context: MachineContext, words: list[str]) -> None:
         self.context = context
@@ -265,25 +265,25 @@ class _Search:
                 negate = not negate
             elif word == "-maxdepth":
                 wrong = "Expected a positive decimal integer argument to -maxdepth"
-                self.depth = parse_integer("find", _value(word, words), wrong)
+                self.depth = parse_integer("find", _pop_value(word, words), wrong)
             elif word != "-a":
-                step = actions.get(word) or _test(word, words)
-                self.steps.append(_negated(step) if negate else step)
+                step = actions.get(word) or _parse_test(word, words)
+                self.steps.append(_negate(step) if negate else step)
                 negate = False
         self.steps += last
 
     def run(self, place: str) -> None:
-        """Go through a file or directory; with -delete, what is in a directory comes before it."""
+        """Traverse a file or directory, in post-order with -delete."""
         tree = self.context.tree
         base = tree.resolve(normalize_path(resolve_operand(self.context, place)), follow=place.endswith("/"))
         paths = tree.list_tree(base)
         if self.inside_first:
             paths.sort(key=lambda path: (*path.rstrip("/").split("/"), chr(sys.maxunicode)))
-        for each in paths:
-            inside = each[len(base.rstrip("/")) :] if each != base else ""
-            shown = (place.rstrip("/") or "/") + inside if place != "/" else each
+        for child in paths:
+            inside = child[len(base.rstrip("/")) :] if child != base else ""
+            shown = (place.rstrip("/") or "/") + inside if place != "/" else child
             if inside.count("/") <= self.depth:
-                all(step(shown, tree.entries[each]) for step in self.steps)
+                all(step(shown, tree.entries[child]) for step in self.steps)
 
     def _print(self, path: str, entry: FileEntry) -> bool:
         self.context.out(path + "\n")
@@ -300,17 +300,17 @@ class _Search:
         return True
 
 
-def _value(word: str, words: list[str]) -> str:
+def _pop_value(word: str, words: list[str]) -> str:
     if not words:
         raise CommandUsageError(f"find: missing argument to `{word}'")
     return words.pop(0)
 
 
-def _test(word: str, words: list[str]) -> _Test:
-    """The test that a word names, with its argument taken from the words after it."""
+def _parse_test(word: str, words: list[str]) -> _Test:
+    """Parse a test and its argument."""
     if word not in ("-name", "-iname", "-path", "-type"):
         raise CommandUsageError(f"find: hasim does not model '{word}'", 3)
-    value = _value(word, words)
+    value = _pop_value(word, words)
     if word == "-type":
         kinds = {"f": FileType.FILE, "d": FileType.DIRECTORY, "l": FileType.LINK, "c": FileType.DEVICE}
         return lambda path, entry: entry.kind is kinds.get(value)
@@ -321,5 +321,5 @@ def _test(word: str, words: list[str]) -> _Test:
     return lambda path, entry: globbing.is_match(value.lower(), path.rpartition("/")[2].lower())
 
 
-def _negated(test: _Test) -> _Test:
+def _negate(test: _Test) -> _Test:
     return lambda path, entry: not test(path, entry)

@@ -11,20 +11,20 @@ from hasim.linux.programs.command import CommandUsageError, ParsedOptions, comma
 from hasim.linux.programs.machine_context import MachineContext
 
 
-def _shown(name: str) -> str:
-    """A file name quoted for a message, as the GNU tools do in the C locale."""
+def _quote_name(name: str) -> str:
+    """Quote a file name for a message, as the GNU tools do in the C locale."""
     return f"'{name}'"
 
 
-def _targets(context: MachineContext, program: str, given: ParsedOptions) -> tuple[list[str], str, bool]:
-    """The sources, the path of the destination, and whether that is a directory to put them into."""
-    operands = list(given.operands)
-    if given.get("t"):
-        return operands, resolve_operand(context, given.get("t")), True
+def _resolve_targets(context: MachineContext, program: str, parsed: ParsedOptions) -> tuple[list[str], str, bool]:
+    """Return the sources, the destination path, and whether the destination is a directory."""
+    operands = list(parsed.operands)
+    if parsed.get("t"):
+        return operands, resolve_operand(context, parsed.get("t")), True
     if not operands:
         raise CommandUsageError(f"{program}: missing file operand\nTry '{program} --help' for more information.")
     if len(operands) == 1:
-        shown = _shown(operands[0])
+        shown = _quote_name(operands[0])
         raise CommandUsageError(
             f"{program}: missing destination file operand after {shown}\nTry '{program} --help' for more information."
         )
@@ -35,22 +35,22 @@ def _targets(context: MachineContext, program: str, given: ParsedOptions) -> tup
         reason = " is not a directory"
         if not context.dialect.has_centos_7_programs:
             reason = ": Not a directory" if context.tree.exists(path) else ": No such file or directory"
-        raise CommandUsageError(f"{program}: target {_shown(target)}{reason}")
+        raise CommandUsageError(f"{program}: target {_quote_name(target)}{reason}")
     if (
         target.endswith("/")
         and not into
-        and not any(context.tree.is_dir(resolve_operand(context, each)) for each in operands)
+        and not any(context.tree.is_dir(resolve_operand(context, operand)) for operand in operands)
     ):
-        first = _shown(operands[0])
+        first = _quote_name(operands[0])
         verb = "create regular file" if program == "cp" else f"move {first} to"
-        raise CommandUsageError(f"{program}: cannot {verb} {_shown(target)}: Not a directory")
+        raise CommandUsageError(f"{program}: cannot {verb} {_quote_name(target)}: Not a directory")
     return operands, normalize_path(path), into
 
 
 @command("cp")
 def cp(context: MachineContext, arguments: list[str]) -> int:
     """cp [-aprRfvn] SOURCE... DESTINATION"""
-    given = getopt(
+    parsed = getopt(
         "cp",
         arguments,
         "aprRvnt:",
@@ -58,14 +58,14 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
         idle="f force",
         refused="i u d b H L P",
     )
-    sources, target, into = _targets(context, "cp", given)
+    sources, target, into = _resolve_targets(context, "cp", parsed)
     status = 0
     for source in sources:
         goal = f"{target}/{normalize_path(source, '/').rpartition('/')[2]}" if into else target
         try:
-            status = _copy(context, given, source, goal, target) or status
+            status = _copy(context, parsed, source, goal, target) or status
         except OSError as error:
-            context.err(f"cp: cannot create regular file {_shown(goal)}: {error.strerror}\n")
+            context.err(f"cp: cannot create regular file {_quote_name(goal)}: {error.strerror}\n")
             status = 1
     return status
 
@@ -73,44 +73,44 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
 @command("install")
 def install(context: MachineContext, arguments: list[str]) -> int:
     """install [-m MODE] [-o OWNER] [-g GROUP] SOURCE... DESTINATION; install -d DIRECTORY...: copy files, executable"""
-    given = getopt("install", arguments, "dm:", ("directory", "mode="), idle="D v p c o= g= owner= group=")
-    mode = _mode(given.get("m") or given.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
-    if given.has("d", "directory"):
-        for operand in given.operands:
+    parsed = getopt("install", arguments, "dm:", ("directory", "mode="), idle="D v p c o= g= owner= group=")
+    mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
+    if parsed.has("d", "directory"):
+        for operand in parsed.operands:
             context.disk.change(context.tree.mkdir(resolve_operand(context, operand), now=context.now, parents=True))
         return 0
-    sources, target, into = _targets(context, "install", given)
+    sources, target, into = _resolve_targets(context, "install", parsed)
     for source in sources:
         goal = f"{target}/{normalize_path(source, '/').rpartition('/')[2]}" if into else target
         if not context.tree.is_file(resolve_operand(context, source)):
-            return context.fail(f"install: cannot stat {_shown(source)}: No such file or directory")
+            return context.fail(f"install: cannot stat {_quote_name(source)}: No such file or directory")
         text = context.tree.read(resolve_operand(context, source))
         context.disk.change(context.tree.write(goal, text, now=context.now).chmod(goal, mode))
     return 0
 
 
-def _copy(context: MachineContext, given: ParsedOptions, source: str, goal: str, target: str) -> int:
+def _copy(context: MachineContext, parsed: ParsedOptions, source: str, goal: str, target: str) -> int:
     tree, path = context.tree, resolve_operand(context, source)
-    found = tree.find(path)
-    if found is None:
-        context.err(f"cp: cannot stat {_shown(source)}: No such file or directory\n")
+    entry = tree.find(path)
+    if entry is None:
+        context.err(f"cp: cannot stat {_quote_name(source)}: No such file or directory\n")
         return 1
-    if found.kind is FileType.DIRECTORY and not given.has("r", "R", "a", "recursive", "archive"):
+    if entry.kind is FileType.DIRECTORY and not parsed.has("r", "R", "a", "recursive", "archive"):
         why = "" if context.dialect.has_centos_7_programs else "-r not specified; "
-        context.err(f"cp: {why}omitting directory {_shown(source)}\n")
+        context.err(f"cp: {why}omitting directory {_quote_name(source)}\n")
         return 1
     real = tree.resolve(path)
     if tree.find(goal) is not None and tree.resolve(goal) == real:
-        context.err(f"cp: {_shown(source)} and {_shown(goal)} are the same file\n")
+        context.err(f"cp: {_quote_name(source)} and {_quote_name(goal)} are the same file\n")
         return 1
-    keep = given.has("p", "a", "archive", "preserve")
-    if given.has("n", "no-clobber") and tree.exists(goal):
+    keep = parsed.has("p", "a", "archive", "preserve")
+    if parsed.has("n", "no-clobber") and tree.exists(goal):
         return 0
-    for each in tree.list_tree(real):
-        tree = _copy_entry(tree, each, goal + each[len(real) :], keep, context.now)
+    for child in tree.list_tree(real):
+        tree = _copy_entry(tree, child, goal + child[len(real) :], keep, context.now)
     context.disk.change(tree)
-    if given.has("v", "verbose"):
-        context.out(f"{_shown(source)} -> {_shown(goal)}\n")
+    if parsed.has("v", "verbose"):
+        context.out(f"{_quote_name(source)} -> {_quote_name(goal)}\n")
     return 0
 
 
@@ -130,55 +130,55 @@ def _copy_entry(tree: FileSystem, source: str, goal: str, keep: bool, now: float
 @command("mv")
 def mv(context: MachineContext, arguments: list[str]) -> int:
     """mv [-fvn] SOURCE... DESTINATION"""
-    given = getopt("mv", arguments, "vnt:", ("verbose", "no-clobber"), idle="f force", refused="i interactive u b")
-    sources, target, into = _targets(context, "mv", given)
+    parsed = getopt("mv", arguments, "vnt:", ("verbose", "no-clobber"), idle="f force", refused="i interactive u b")
+    sources, target, into = _resolve_targets(context, "mv", parsed)
     status = 0
     for source in sources:
         goal = f"{target}/{normalize_path(source, context.cwd).rpartition('/')[2]}" if into else target
         if context.tree.find(resolve_operand(context, source), follow=False) is None:
-            context.err(f"mv: cannot stat {_shown(source)}: No such file or directory\n")
+            context.err(f"mv: cannot stat {_quote_name(source)}: No such file or directory\n")
             status = 1
             continue
         if normalize_path(source, context.cwd) == goal:
-            context.err(f"mv: {_shown(source)} and {_shown(goal)} are the same file\n")
+            context.err(f"mv: {_quote_name(source)} and {_quote_name(goal)} are the same file\n")
             status = 1
             continue
-        if given.has("n", "no-clobber") and context.tree.exists(goal):
+        if parsed.has("n", "no-clobber") and context.tree.exists(goal):
             continue
         try:
             context.disk.change(context.tree.rename(normalize_path(source, context.cwd), goal))
         except OSError as error:
-            shown = f"{_shown(source)} to {_shown(goal)}"
+            shown = f"{_quote_name(source)} to {_quote_name(goal)}"
             context.err(f"mv: cannot move {shown}: {error.strerror}\n")
             status = 1
             continue
-        if given.has("v", "verbose"):
+        if parsed.has("v", "verbose"):
             renamed = "" if context.dialect.has_centos_7_programs else "renamed "
-            context.out(f"{renamed}{_shown(source)} -> {_shown(goal)}\n")
+            context.out(f"{renamed}{_quote_name(source)} -> {_quote_name(goal)}\n")
     return status
 
 
 @command("rm")
 def rm(context: MachineContext, arguments: list[str]) -> int:
     """rm [-rfvi] FILE..."""
-    given = getopt(
+    parsed = getopt(
         "rm", arguments, "rRfvd", ("recursive", "force", "verbose", "dir"), idle="no-preserve-root", refused="i I"
     )
-    force = given.has("f", "force")
-    if not given.operands and not force:
+    force = parsed.has("f", "force")
+    if not parsed.operands and not force:
         raise CommandUsageError("rm: missing operand\nTry 'rm --help' for more information.")
     status = 0
-    for operand in given.operands:
-        status = _remove(context, given, operand, force) or status
+    for operand in parsed.operands:
+        status = _remove(context, parsed, operand, force) or status
     return status
 
 
-def _remove(context: MachineContext, given: ParsedOptions, operand: str, force: bool) -> int:
-    tree, shown = context.tree, _shown(operand)
+def _remove(context: MachineContext, parsed: ParsedOptions, operand: str, force: bool) -> int:
+    tree, shown = context.tree, _quote_name(operand)
     path = normalize_path(operand, context.cwd)
-    found = tree.find(path, follow=False)
-    recursive = given.has("r", "R", "recursive")
-    if found is None:
+    entry = tree.find(path, follow=False)
+    recursive = parsed.has("r", "R", "recursive")
+    if entry is None:
         if not force:
             context.err(f"rm: cannot remove {shown}: No such file or directory\n")
         return int(not force)
@@ -187,24 +187,26 @@ def _remove(context: MachineContext, given: ParsedOptions, operand: str, force: 
             "rm: it is dangerous to operate recursively on '/'\nrm: use --no-preserve-root to override this failsafe\n"
         )
         return 1
-    empty = given.has("d", "dir") and found.kind is FileType.DIRECTORY and not tree.listdir(path)
-    if found.kind is FileType.DIRECTORY and not recursive and not empty:
+    empty = parsed.has("d", "dir") and entry.kind is FileType.DIRECTORY and not tree.listdir(path)
+    if entry.kind is FileType.DIRECTORY and not recursive and not empty:
         context.err(f"rm: cannot remove {shown}: Is a directory\n")
         return 1
     context.disk.change(tree.remove_tree(path) if recursive else tree.remove(path))
-    if given.has("v", "verbose"):
-        context.out(f"removed {'directory ' if found.kind is FileType.DIRECTORY else ''}{shown}\n")
+    if parsed.has("v", "verbose"):
+        context.out(f"removed {'directory ' if entry.kind is FileType.DIRECTORY else ''}{shown}\n")
     return 0
 
 
-def _each(context: MachineContext, operands: list[str], text: str, change: Callable[[str], FileSystem]) -> int:
-    """Change each path and return the exit status; the error message for a path is ``text`` with its name inserted."""
+def _apply_to_paths(
+    context: MachineContext, operands: list[str], text: str, change: Callable[[str], FileSystem]
+) -> int:
+    """Apply a change to each path and return the exit status. ``text`` is the error message template."""
     status = 0
     for operand in operands:
         try:
             context.disk.change(change(normalize_path(operand, context.cwd)))
         except OSError as error:
-            context.err(f"{text.format(_shown(operand))}: {error.strerror}\n")
+            context.err(f"{text.format(_quote_name(operand))}: {error.strerror}\n")
             status = 1
     return status
 
@@ -212,65 +214,65 @@ def _each(context: MachineContext, operands: list[str], text: str, change: Calla
 @command("mkdir")
 def mkdir(context: MachineContext, arguments: list[str]) -> int:
     """mkdir [-p] [-m MODE] DIRECTORY..."""
-    given = getopt("mkdir", arguments, "pvm:", ("parents", "verbose", "mode="))
-    if not given.operands:
+    parsed = getopt("mkdir", arguments, "pvm:", ("parents", "verbose", "mode="))
+    if not parsed.operands:
         raise CommandUsageError("mkdir: missing operand\nTry 'mkdir --help' for more information.")
-    mode = _mode(given.get("m") or given.get("mode") or "755", FileEntry(FileType.DIRECTORY, mode=0o755))
-    parents = given.has("p", "parents")
+    mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.DIRECTORY, mode=0o755))
+    parents = parsed.has("p", "parents")
 
     def change(path: str) -> FileSystem:
         tree = context.tree.mkdir(path, now=context.now, mode=mode, parents=parents)
-        if given.has("v", "verbose") and not context.tree.exists(path):
-            context.out(f"mkdir: created directory {_shown(path)}\n")
+        if parsed.has("v", "verbose") and not context.tree.exists(path):
+            context.out(f"mkdir: created directory {_quote_name(path)}\n")
         return tree
 
-    return _each(context, given.operands, "mkdir: cannot create directory {}", change)
+    return _apply_to_paths(context, parsed.operands, "mkdir: cannot create directory {}", change)
 
 
 @command("rmdir")
 def rmdir(context: MachineContext, arguments: list[str]) -> int:
     """rmdir DIRECTORY..."""
-    given = getopt("rmdir", arguments, "", refused="p v")
+    parsed = getopt("rmdir", arguments, "", refused="p v")
 
     def change(path: str) -> FileSystem:
         if not context.tree.is_dir(path) and context.tree.exists(path):
             raise NotADirectoryError(20, "Not a directory", path)
         return context.tree.remove(path)
 
-    return _each(context, given.operands, "rmdir: failed to remove {}", change)
+    return _apply_to_paths(context, parsed.operands, "rmdir: failed to remove {}", change)
 
 
 @command("touch")
 def touch(context: MachineContext, arguments: list[str]) -> int:
     """touch [-c] FILE..."""
-    given = getopt("touch", arguments, "ca", idle="m", refused="t= d= r=")
-    if not given.operands:
+    parsed = getopt("touch", arguments, "ca", idle="m", refused="t= d= r=")
+    if not parsed.operands:
         raise CommandUsageError("touch: missing file operand\nTry 'touch --help' for more information.")
 
     def change(path: str) -> FileSystem:
-        found = context.tree.find(path)
-        if found is None:
-            return context.tree if "c" in given else context.tree.write(path, "", now=context.now)
-        if "a" in given:  # the access time, which is not stored
+        entry = context.tree.find(path)
+        if entry is None:
+            return context.tree if "c" in parsed else context.tree.write(path, "", now=context.now)
+        if "a" in parsed:  # the access time, which is not stored
             return context.tree
-        return context.tree.put(path, replace(found, mtime=context.now))
+        return context.tree.put(path, replace(entry, mtime=context.now))
 
-    return _each(context, given.operands, "touch: cannot touch {}", change)
+    return _apply_to_paths(context, parsed.operands, "touch: cannot touch {}", change)
 
 
 @command("ln")
 def ln(context: MachineContext, arguments: list[str]) -> int:
     """ln [-sfn] TARGET [LINK]; a hard link is simulated as a copy."""
-    given = getopt("ln", arguments, "sfnT", ("symbolic", "force", "no-dereference"), refused="v")
-    if not given.operands:
+    parsed = getopt("ln", arguments, "sfnT", ("symbolic", "force", "no-dereference"), refused="v")
+    if not parsed.operands:
         raise CommandUsageError("ln: missing file operand\nTry 'ln --help' for more information.")
-    target = given.operands[0]
-    name = given.operands[1] if len(given.operands) > 1 else target.rpartition("/")[2]
+    target = parsed.operands[0]
+    name = parsed.operands[1] if len(parsed.operands) > 1 else target.rpartition("/")[2]
     path = normalize_path(name, context.cwd)
-    symbolic = given.has("s", "symbolic")
-    if context.tree.is_dir(path) and not given.has("n", "no-dereference", "T"):
+    symbolic = parsed.has("s", "symbolic")
+    if context.tree.is_dir(path) and not parsed.has("n", "no-dereference", "T"):
         path = f"{path}/{target.rstrip('/').rpartition('/')[2]}"
-    if given.has("f", "force") and context.tree.find(path, follow=False) is not None:
+    if parsed.has("f", "force") and context.tree.find(path, follow=False) is not None:
         context.disk.change(context.tree.remove(path))
     try:
         if symbolic:
@@ -281,7 +283,7 @@ def ln(context: MachineContext, arguments: list[str]) -> int:
             context.disk.change(context.tree.put(path, context.tree.get_entry(normalize_path(target, context.cwd))))
     except OSError as error:
         kind = "symbolic" if symbolic else "hard"
-        context.err(f"ln: failed to create {kind} link {_shown(name)}: {error.strerror}\n")
+        context.err(f"ln: failed to create {kind} link {_quote_name(name)}: {error.strerror}\n")
         return 1
     return 0
 
@@ -289,8 +291,8 @@ def ln(context: MachineContext, arguments: list[str]) -> int:
 _BITS = {"r": 4, "w": 2, "x": 1}
 
 
-def _mode(text: str, old: FileEntry) -> int:
-    """The permission bits that an octal or symbolic mode gives a file that has those of ``old``."""
+def _apply_mode(text: str, old: FileEntry) -> int:
+    """Apply an octal or symbolic mode to the permission bits ``old``."""
     if re.fullmatch(r"[0-7]{1,4}", text):
         return int(text, 8)
     mode = old.mode
@@ -300,8 +302,8 @@ def _mode(text: str, old: FileEntry) -> int:
             raise CommandUsageError(f"invalid mode: '{text}'")
         bits = sum(_BITS.get(letter.lower(), 0) for letter in match[3])
         who = "ugo" if match[1] in ("", "a") else match[1]
-        shifted = sum(bits << {"u": 6, "g": 3, "o": 0}[each] for each in who)
-        whole = sum(7 << {"u": 6, "g": 3, "o": 0}[each] for each in who)
+        shifted = sum(bits << {"u": 6, "g": 3, "o": 0}[letter] for letter in who)
+        whole = sum(7 << {"u": 6, "g": 3, "o": 0}[letter] for letter in who)
         mode = {"+": mode | shifted, "-": mode & ~shifted, "=": (mode & ~whole) | shifted}[match[2]]
     return mode
 
@@ -309,9 +311,9 @@ def _mode(text: str, old: FileEntry) -> int:
 @command("chmod")
 def chmod(context: MachineContext, arguments: list[str]) -> int:
     """chmod [-R] MODE FILE..."""
-    minus = [each for each in arguments if re.fullmatch(r"-[rwx]+", each)]
-    given = getopt("chmod", [each for each in arguments if each not in minus], "R", ("recursive",), refused="v f")
-    operands = [*minus, *given.operands]
+    minus = [item for item in arguments if re.fullmatch(r"-[rwx]+", item)]
+    parsed = getopt("chmod", [item for item in arguments if item not in minus], "R", ("recursive",), refused="v f")
+    operands = [*minus, *parsed.operands]
     if len(operands) < 2:
         raise CommandUsageError("chmod: missing operand\nTry 'chmod --help' for more information.")
 
@@ -319,30 +321,30 @@ def chmod(context: MachineContext, arguments: list[str]) -> int:
         tree = context.tree
         tree.get_entry(path)
         real = tree.resolve(path)
-        for each in tree.list_tree(real) if given.has("R", "recursive") else [real]:
+        for item in tree.list_tree(real) if parsed.has("R", "recursive") else [real]:
             tree = tree.put(
-                each, replace(tree.entries[each], mode=_mode(operands[0], tree.entries[each])), follow=False
+                item, replace(tree.entries[item], mode=_apply_mode(operands[0], tree.entries[item])), follow=False
             )
         return tree
 
-    return _each(context, operands[1:], "chmod: cannot access {}", change)
+    return _apply_to_paths(context, operands[1:], "chmod: cannot access {}", change)
 
 
 @command("chown")
 def chown(context: MachineContext, arguments: list[str]) -> int:
     """chown [-R] OWNER[:GROUP] FILE..."""
-    given = getopt("chown", arguments, "R", ("recursive",), refused="v f h")
-    if len(given.operands) < 2:
+    parsed = getopt("chown", arguments, "R", ("recursive",), refused="v f h")
+    if len(parsed.operands) < 2:
         raise CommandUsageError("chown: missing operand\nTry 'chown --help' for more information.")
-    owner, _, group = given.operands[0].replace(".", ":").partition(":")
+    owner, _, group = parsed.operands[0].replace(".", ":").partition(":")
 
     def change(path: str) -> FileSystem:
         tree = context.tree
         tree.get_entry(path)
         real = tree.resolve(path)
-        for each in tree.list_tree(real) if given.has("R", "recursive") else [real]:
-            old = tree.entries[each]
-            tree = tree.put(each, replace(old, owner=owner or old.owner, group=group or old.group), follow=False)
+        for descendant in tree.list_tree(real) if parsed.has("R", "recursive") else [real]:
+            old = tree.entries[descendant]
+            tree = tree.put(descendant, replace(old, owner=owner or old.owner, group=group or old.group), follow=False)
         return tree
 
-    return _each(context, given.operands[1:], "chown: cannot access {}", change)
+    return _apply_to_paths(context, parsed.operands[1:], "chown: cannot access {}", change)

@@ -16,7 +16,9 @@ def clear(context: MachineContext, arguments: list[str]) -> int:
 @command("vi", "vim", "nano")
 def editor(context: MachineContext, arguments: list[str]) -> int:
     """vi, vim or nano: prints how to write a file without an editor."""
-    name = next((context.resolve_path(each) for each in arguments if not each.startswith(("-", "+"))), "/FILE")
+    name = next(
+        (context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))), "/FILE"
+    )
     return context.fail(
         "There is no full-screen editor here. In a notebook a cell that begins with "
         f"%%write {context.node} {name} saves the rest of the cell as that file."

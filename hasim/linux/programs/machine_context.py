@@ -22,7 +22,7 @@ _ENTRIES = 100
 
 
 class PowerLostError(Exception):
-    """The machine lost its power while a command was running on it."""
+    """Raised when the machine loses power while a command is running."""
 
 
 @dataclass
@@ -69,7 +69,7 @@ class MachineFiles:
         self.change(self.tree.append(path, text, now=self.stage.now))
 
     def _need_room(self, path: str, size: int) -> None:
-        """Raise OSError if a text of this size would not fit on the disk."""
+        """Raise OSError if the disk lacks space for this many characters."""
         spend(1, size)
         used = get_cached(("disk", self.node), lambda: [self._used()])
         used[0] += size

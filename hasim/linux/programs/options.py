@@ -1,7 +1,7 @@
-"""Reading of options on a command line, by the rules of getopt_long(3) or of GLib's option parser.
+"""Command-line option parsing by the rules of getopt_long(3) or GLib.
 
-Short options may be joined (`-Af1`), their value may be attached or follow, a long option takes `--name=value` or the
-next word, and `--` ends the options. getopt also accepts the beginning of a long option if only one begins so.
+Short options can be combined (`-Af1`), values can be attached or separate, and `--` ends the options. getopt also
+accepts unambiguous prefixes of long options.
 """
 
 from __future__ import annotations
@@ -40,33 +40,33 @@ Known = Mapping[str, tuple[str, OptionArity]]
 def read_options(
     known: Known, arguments: Sequence[str], *, getopt: bool, permute: bool = True
 ) -> tuple[list[tuple[str, str | None]], list[str]]:
-    """The options with their values, and all other words; raises OptionError.
+    """Return the options with their values, and the operands. Raises OptionError.
 
-    ``getopt`` says whose rules hold. Without ``permute`` the options end at the first other word.
+    ``getopt`` selects getopt's rules over GLib's. Without ``permute``, options end at the first operand.
     """
-    given: list[tuple[str, str | None]] = []
+    parsed: list[tuple[str, str | None]] = []
     words: list[str] = []
     rest = list(arguments)
     while rest:
         word = rest.pop(0)
         if word == "--":
-            return given, words + rest
+            return parsed, words + rest
         if word.startswith("--"):
-            given.append(_long(known, word, rest, getopt))
+            parsed.append(_parse_long_option(known, word, rest, getopt))
         elif word.startswith("-") and len(word) > 1:
-            given += _short(known, word[1:], rest)
+            parsed += _parse_short_options(known, word[1:], rest)
         elif permute:
             words.append(word)
         else:
-            return given, [word, *rest]
-    return given, words
+            return parsed, [word, *rest]
+    return parsed, words
 
 
-def _long(known: Known, word: str, rest: list[str], getopt: bool) -> tuple[str, str | None]:
+def _parse_long_option(known: Known, word: str, rest: list[str], getopt: bool) -> tuple[str, str | None]:
     spelling, equals, value = word.partition("=")
     if getopt and spelling not in known:
-        near = [each for each in known if each.startswith(spelling)]
-        spelling = near[0] if len({known[each] for each in near}) == 1 else spelling
+        matches = [candidate for candidate in known if candidate.startswith(spelling)]
+        spelling = matches[0] if len({known[candidate] for candidate in matches}) == 1 else spelling
     if spelling not in known:
         raise OptionError(f"Unknown option {word}", f"unrecognized option '{word}'")
     name, takes = known[spelling]
@@ -77,17 +77,17 @@ def _long(known: Known, word: str, rest: list[str], getopt: bool) -> tuple[str, 
     return name, value if equals else _next_value(takes, spelling, rest)
 
 
-def _short(known: Known, letters: str, rest: list[str]) -> list[tuple[str, str | None]]:
-    given: list[tuple[str, str | None]] = []
+def _parse_short_options(known: Known, letters: str, rest: list[str]) -> list[tuple[str, str | None]]:
+    parsed: list[tuple[str, str | None]] = []
     while letters:
         spelling, letters = f"-{letters[0]}", letters[1:]
         if spelling not in known:
             raise OptionError(f"Unknown option {spelling}", f"invalid option -- '{spelling[1]}'")
         name, takes = known[spelling]
         if takes is not OptionArity.NOTHING:
-            return [*given, (name, letters or _next_value(takes, spelling, rest))]
-        given.append((name, None))
-    return given
+            return [*parsed, (name, letters or _next_value(takes, spelling, rest))]
+        parsed.append((name, None))
+    return parsed
 
 
 def _next_value(takes: OptionArity, spelling: str, rest: list[str]) -> str | None:
@@ -95,8 +95,8 @@ def _next_value(takes: OptionArity, spelling: str, rest: list[str]) -> str | Non
         return rest.pop(0)
     if takes is OptionArity.VALUE:
         long = spelling.startswith("--")
-        what = (
+        message = (
             f"option '{spelling}' requires an argument" if long else f"option requires an argument -- '{spelling[1]}'"
         )
-        raise OptionError(f"Missing argument for {spelling}", what)
+        raise OptionError(f"Missing argument for {spelling}", message)
     return None

@@ -19,7 +19,7 @@ _FLOAT = re.compile(r"\s*[-+]?(?:0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+
 
 
 def unescape(text: str) -> str:
-    """The text with C's escapes replaced, as by ``echo -e`` and printf."""
+    """Expand C escapes as ``echo -e`` and printf do."""
 
     def replaced(match: re.Match[str]) -> str:
         code = match[1]
@@ -164,7 +164,7 @@ class _Formatter:
 
 
 def quote(text: str) -> str:
-    """A text quoted as bash does it, so that it can be used as input again."""
+    """Quote text for reuse as shell input, as bash does."""
     if not text:
         return "''"
     if not text.isprintable():

@@ -48,10 +48,10 @@ def lookup(name: str) -> Program | None:
 
 def run_program(context: ProgramContext, name: str, arguments: list[str]) -> int:
     """Run a program in a context and return its exit status; 127 if there is no such program."""
-    found = lookup(name)
-    if found is None:
+    function = lookup(name)
+    if function is None:
         return context.fail(f"{name}: command not found", 127)
-    return found(context, arguments)
+    return function(context, arguments)
 
 
 def list_programs() -> list[str]:

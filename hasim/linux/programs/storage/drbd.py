@@ -26,11 +26,11 @@ Verb = Callable[[MachineContext, str, frozenset[str]], int]
 def drbdadm(context: MachineContext, arguments: list[str]) -> int:
     """drbdadm create-md|up|down|primary|secondary|connect|disconnect|status|role|dstate|cstate|invalidate RESOURCE"""
     long = ("force", "discard-my-data", "clear-bitmap")
-    given = getopt("drbdadm", arguments, "", long, idle=_IDLE)
-    verb, *names = given.operands or [""]
+    parsed = getopt("drbdadm", arguments, "", long, idle=_IDLE)
+    verb, *names = parsed.operands or [""]
     if verb not in _VERBS:
-        known = verb in _REFUSED
-        if known:
+        is_known = verb in _REFUSED
+        if is_known:
             raise Unsupported(f"drbdadm {verb}")
         raise CommandUsageError(f"drbdadm: Unknown command '{verb}'", 20)
     configured = drbd.list_resources(context.machine)
@@ -44,7 +44,7 @@ def drbdadm(context: MachineContext, arguments: list[str]) -> int:
         name = name.partition("/")[0]
         if name not in configured:
             return context.fail(f"'{name}' not defined in your config (for this host).", 10)
-        status = _VERBS[verb](context, name, frozenset(option for option, _ in given.options))
+        status = _VERBS[verb](context, name, frozenset(option for option, _ in parsed.options))
         if status:
             return status
     return 0
@@ -68,7 +68,7 @@ _REFUSED = frozenset(
 )
 
 
-def _copy(context: MachineContext, name: str) -> DrbdReplica:
+def _get_replica(context: MachineContext, name: str) -> DrbdReplica:
     return drbd.load(context.machine, name)
 
 
@@ -80,26 +80,26 @@ def _has_metadata(context: MachineContext, name: str) -> bool:
     return context.tree.is_file(drbd.get_state_path(name))
 
 
-def _refused(context: MachineContext, name: str, text: str) -> int:
+def _refuse(context: MachineContext, name: str, text: str) -> int:
     return context.fail(f"{name}: State change failed: {text}", _FAILED)
 
 
 def _create(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    if _copy(context, name).role != DOWN:
-        return context.fail(f"Device '{_minor(context, name)}' is configured!", 20)
+    if _get_replica(context, name).role != DOWN:
+        return context.fail(f"Device '{_get_minor(context, name)}' is configured!", 20)
     context.out("initializing activity log\nWriting meta data...\nNew drbd meta data block successfully created.\n")
     context.stage.machines[context.node] = drbd.create(context.machine, name, context.now)
     return 0
 
 
-def _minor(context: MachineContext, name: str) -> str:
+def _get_minor(context: MachineContext, name: str) -> str:
     return (drbd.get_device(context.machine, name) or "").removeprefix("/dev/drbd")
 
 
 def _up(context: MachineContext, name: str, options: frozenset[str]) -> int:
     if not _has_metadata(context, name):
         return context.fail(f"{name}: Failure: (119) No valid meta-data signature found.", 10)
-    if _copy(context, name).role == DOWN:
+    if _get_replica(context, name).role == DOWN:
         device = drbd.get_device(context.machine, name)
         if device and not context.tree.exists(device):
             context.stage.machines[context.node] = with_device(context.machine, device)
@@ -108,27 +108,27 @@ def _up(context: MachineContext, name: str, options: frozenset[str]) -> int:
     return 0
 
 
-def _busy(context: MachineContext, name: str) -> bool:
-    return any(one.device == drbd.get_device(context.machine, name) for one in list_mounts(context.machine))
+def _is_busy(context: MachineContext, name: str) -> bool:
+    return any(mount.device == drbd.get_device(context.machine, name) for mount in list_mounts(context.machine))
 
 
 def _down(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    if _busy(context, name):
-        return _refused(context, name, "(-12) Device is held open by someone")
-    if _copy(context, name).role != DOWN:
-        _store(context, name, replace(_copy(context, name), role=DOWN, alone=False))
+    if _is_busy(context, name):
+        return _refuse(context, name, "(-12) Device is held open by someone")
+    if _get_replica(context, name).role != DOWN:
+        _store(context, name, replace(_get_replica(context, name), role=DOWN, alone=False))
     return 0
 
 
 def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    copy = _copy(context, name)
+    copy = _get_replica(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: Failure: (158) Unknown resource", 10)
     linked = drbd.list_connected_peers(context.stage, context.node, name)
     if any(drbd.load(context.stage.machines[peer], name).role == PRIMARY for peer in linked):
-        return _refused(context, name, "(-1) Multiple primaries not allowed by config")
+        return _refuse(context, name, "(-1) Multiple primaries not allowed by config")
     if not copy.fresh and "force" not in options:
-        return _refused(context, name, "(-2) Need access to UpToDate data")
+        return _refuse(context, name, "(-2) Need access to UpToDate data")
     if not copy.fresh:
         newest = max(copy.generations) + 1
         _store(context, name, replace(copy, fresh=True, generations=(*copy.generations, newest)))
@@ -138,15 +138,15 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
 
 
 def _secondary(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    if _busy(context, name):
-        return _refused(context, name, "(-12) Device is held open by someone")
-    if _copy(context, name).role == PRIMARY:
+    if _is_busy(context, name):
+        return _refuse(context, name, "(-12) Device is held open by someone")
+    if _get_replica(context, name).role == PRIMARY:
         drbd.set_role(context.stage, context.node, name, SECONDARY)
     return 0
 
 
 def _connect(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    copy = _copy(context, name)
+    copy = _get_replica(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: Failure: (158) Unknown resource", 10)
     if "discard-my-data" in options:
@@ -160,7 +160,7 @@ def _connect(context: MachineContext, name: str, options: frozenset[str]) -> int
 
 
 def _disconnect(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    _store(context, name, replace(_copy(context, name), alone=True))
+    _store(context, name, replace(_get_replica(context, name), alone=True))
     return 0
 
 
@@ -171,7 +171,7 @@ def _invalidate(context: MachineContext, name: str, options: frozenset[str]) -> 
 
 
 def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    """Declare two new and equally empty copies to be the same, without a synchronization."""
+    """Mark two new, empty replicas as synchronized."""
     if "clear-bitmap" not in options:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
     for node in (context.node, *drbd.list_connected_peers(context.stage, context.node, name)):
@@ -182,32 +182,32 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
     return 0
 
 
-# -- looking -----------------------------------------------------------------------------------------------------------
+# Status queries
 
 
-def _disk(copy: DrbdReplica) -> str:
+def _get_disk_state(copy: DrbdReplica) -> str:
     return "UpToDate" if copy.fresh else "Inconsistent" if copy.generations == (0,) else "Outdated"
 
 
-def _peers(context: MachineContext, name: str) -> list[str]:
-    """The other machines in the resource's configuration, by its sections ``on NAME``."""
+def _list_peer_hosts(context: MachineContext, name: str) -> list[str]:
+    """List the other hosts in the resource's ``on NAME`` sections."""
     text = drbd.read_config(context.machine, name)
     named = re.findall(r"^\s*on\s+([\w.-]+)\s*\{", text, re.MULTILINE) or list(context.stage.machines)
-    return [one for one in named if one != context.node]
+    return [host for host in named if host != context.node]
 
 
 def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    copy = _copy(context, name)
+    copy = _get_replica(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: No such resource", 10)
     drbd.synchronize(context.stage, context.node, name)
-    copy = _copy(context, name)
-    context.out(f"{name} role:{copy.role}\n  disk:{_disk(copy)}\n")
+    copy = _get_replica(context, name)
+    context.out(f"{name} role:{copy.role}\n  disk:{_get_disk_state(copy)}\n")
     linked = drbd.list_connected_peers(context.stage, context.node, name)
-    for peer in _peers(context, name):
+    for peer in _list_peer_hosts(context, name):
         if peer in linked:
             other = drbd.load(context.stage.machines[peer], name)
-            context.out(f"  {peer} role:{other.role}\n    peer-disk:{_disk(other)}\n")
+            context.out(f"  {peer} role:{other.role}\n    peer-disk:{_get_disk_state(other)}\n")
         else:
             context.out(f"  {peer} connection:{'StandAlone' if copy.alone else 'Connecting'}\n")
     context.out("\n")
@@ -215,20 +215,20 @@ def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 
 def _role(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    context.out(f"{_copy(context, name).role}\n")
+    context.out(f"{_get_replica(context, name).role}\n")
     return 0
 
 
 def _dstate(context: MachineContext, name: str, options: frozenset[str]) -> int:
     linked = drbd.list_connected_peers(context.stage, context.node, name)
-    others = [_disk(drbd.load(context.stage.machines[peer], name)) for peer in linked] or ["DUnknown"]
-    context.out("/".join((_disk(_copy(context, name)), *others)) + "\n")
+    others = [_get_disk_state(drbd.load(context.stage.machines[peer], name)) for peer in linked] or ["DUnknown"]
+    context.out("/".join((_get_disk_state(_get_replica(context, name)), *others)) + "\n")
     return 0
 
 
 def _cstate(context: MachineContext, name: str, options: frozenset[str]) -> int:
     linked = drbd.list_connected_peers(context.stage, context.node, name)
-    context.out(("Connected" if linked else "StandAlone" if _copy(context, name).alone else "Connecting") + "\n")
+    context.out(("Connected" if linked else "StandAlone" if _get_replica(context, name).alone else "Connecting") + "\n")
     return 0
 
 

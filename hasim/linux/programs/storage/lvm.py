@@ -1,4 +1,4 @@
-"""LVM's programs that change something: pvcreate, vgcreate, vgchange, lvcreate and their kind.
+"""LVM commands that modify state: pvcreate, vgcreate, vgchange, lvcreate and related commands.
 
 The messages are those of LVM 2.03.16.
 """
@@ -43,8 +43,8 @@ Verb = Callable[[MachineContext, list[str]], None]
 _verbs: dict[str, Verb] = {}
 
 
-def _verb(name: str) -> Callable[[Verb], Verb]:
-    """Register a function as LVM's command of that name, which is a program of its own too."""
+def _register_command(name: str) -> Callable[[Verb], Verb]:
+    """Register a function both as an ``lvm`` subcommand and as a program."""
 
     def register(function: Verb) -> Verb:
         _verbs[name] = function
@@ -86,28 +86,30 @@ def lvm(context: MachineContext, arguments: list[str]) -> int:
     return _run(context, name, arguments[1:])
 
 
-def _options(name: str, arguments: list[str], short: str, long: Sequence[str] = (), idle: str = "") -> ParsedOptions:
+def _parse_options(
+    name: str, arguments: list[str], short: str, long: Sequence[str] = (), idle: str = ""
+) -> ParsedOptions:
     return getopt(name, arguments, short, long, idle=f"{YES} {idle}", status=3)
 
 
-def _said(context: MachineContext, text: str) -> None:
+def _print_message(context: MachineContext, text: str) -> None:
     context.out(f"  {text}\n")
 
 
-def _syntax(name: str) -> LvmError:
+def _make_syntax_error(name: str) -> LvmError:
     return LvmError(f"No command with matching syntax recognised.  Run '{name} --help' for more information.", 3)
 
 
 # -- physical volumes --------------------------------------------------------------------------------------------------
 
 
-def _place(context: MachineContext, device: str) -> str:
-    """The place of a device that may become a physical volume. Raises LvmError."""
+def _get_device_key(context: MachineContext, device: str) -> str:
+    """Return the volume key of a device that can become a physical volume. Raises LvmError."""
     path = resolve_device(context.machine, device)
     if not is_block_device(context.machine, path):
         raise LvmError(f"No device found for {device}.")
-    place = get_volume_key(context.stage, context.node, path)
-    if not can_reach(context.stage, context.node, place):
+    volume_key = get_volume_key(context.stage, context.node, path)
+    if not can_reach(context.stage, context.node, volume_key):
         raise LvmError(
             f"Error reading device {device} at 0 length 4096.\n  Cannot use {device}: device is not readable"
         )
@@ -115,54 +117,54 @@ def _place(context: MachineContext, device: str) -> str:
         raise LvmError(f"Cannot use {device}: device is partitioned")
     if is_system(path):
         raise LvmError(f"Can't open {device} exclusively.  Mounted filesystem?")
-    return place
+    return volume_key
 
 
-def _owner(context: MachineContext, place: str) -> VolumeGroup | None:
-    return next((one for one in context.stage.storage.groups.values() if place in one.places), None)
+def _find_owning_group(context: MachineContext, place: str) -> VolumeGroup | None:
+    return next((group for group in context.stage.storage.groups.values() if place in group.places), None)
 
 
-@_verb("pvcreate")
+@_register_command("pvcreate")
 def pvcreate(context: MachineContext, arguments: list[str]) -> None:
     """pvcreate [-y] DEVICE...: make devices physical volumes."""
-    given = _options("pvcreate", arguments, "M:Z:u:", ["norestorefile", "metadatasize=", "dataalignment="])
-    if not given.operands:
+    parsed = _parse_options("pvcreate", arguments, "M:Z:u:", ["norestorefile", "metadatasize=", "dataalignment="])
+    if not parsed.operands:
         raise LvmError("Please enter a physical volume path.", 3)
-    for device in given.operands:
+    for device in parsed.operands:
         _initialize(context, device)
-        _said(context, f'Physical volume "{device}" successfully created.')
+        _print_message(context, f'Physical volume "{device}" successfully created.')
 
 
 def _initialize(context: MachineContext, device: str) -> str:
-    place = _place(context, device)
-    owner = _owner(context, place)
+    volume_key = _get_device_key(context, device)
+    owner = _find_owning_group(context, volume_key)
     if owner is not None:
         text = f'Can\'t initialize physical volume "{device}" of volume group "{owner.name}" without -ff'
         raise LvmError(f"{text}\n  {device}: physical volume not initialized.")
-    volume = Volume(LVM_MEMBER, make_uuid(place, context.stage.time))
-    context.stage.storage = context.stage.storage.with_volume(place, volume)
-    return place
+    volume = Volume(LVM_MEMBER, make_uuid(volume_key, context.stage.time))
+    context.stage.storage = context.stage.storage.with_volume(volume_key, volume)
+    return volume_key
 
 
-@_verb("pvremove")
+@_register_command("pvremove")
 def pvremove(context: MachineContext, arguments: list[str]) -> None:
     """pvremove DEVICE...: remove the labels of physical volumes that no volume group uses."""
-    for device in _options("pvremove", arguments, "").operands:
-        place = _place(context, device)
-        owner = _owner(context, place)
+    for device in _parse_options("pvremove", arguments, "").operands:
+        volume_key = _get_device_key(context, device)
+        owner = _find_owning_group(context, volume_key)
         if owner is not None:
             raise LvmError(f"PV {device} is used by VG {owner.name} so please use vgreduce first.")
         if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
             raise LvmError(f"No PV found on device {device}.")
-        context.stage.storage = context.stage.storage.without_volumes(place)
-        _said(context, f'Labels on physical volume "{device}" successfully wiped.')
+        context.stage.storage = context.stage.storage.without_volumes(volume_key)
+        _print_message(context, f'Labels on physical volume "{device}" successfully wiped.')
 
 
-@_verb("lvmdevices")
+@_register_command("lvmdevices")
 def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
     """lvmdevices [--adddev DEVICE]: the devices that LVM uses; here it uses all that a machine reaches."""
-    given = _options("lvmdevices", arguments, "", ["adddev=", "deldev="])
-    device = given.get("adddev")
+    parsed = _parse_options("lvmdevices", arguments, "", ["adddev=", "deldev="])
+    device = parsed.get("adddev")
     if device and not is_block_device(context.machine, resolve_device(context.machine, device)):
         raise LvmError(f"No device found for {device}.")
 
@@ -170,46 +172,46 @@ def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
 # -- volume groups -----------------------------------------------------------------------------------------------------
 
 
-@_verb("vgcreate")
+@_register_command("vgcreate")
 def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     """vgcreate [--setautoactivation y|n] [--shared] [--systemid ID] NAME DEVICE..."""
     long = ["setautoactivation=", "shared", "systemid=", "addtag=", "locktype="]
-    given = _options("vgcreate", arguments, "s:c:p:l:", long, idle="physicalextentsize= clustered= lock-opt=")
-    if len(given.operands) < 2:
-        raise _syntax("vgcreate")
-    name, *devices = given.operands
-    if any(one.name == name for one in list_reachable_groups(context.stage, context.node)):
+    parsed = _parse_options("vgcreate", arguments, "s:c:p:l:", long, idle="physicalextentsize= clustered= lock-opt=")
+    if len(parsed.operands) < 2:
+        raise _make_syntax_error("vgcreate")
+    name, *devices = parsed.operands
+    if any(existing.name == name for existing in list_reachable_groups(context.stage, context.node)):
         raise LvmError(f"A volume group called {name} already exists.")
-    shared = given.has("shared") or given.get("locktype") == "dlm"
+    shared = parsed.has("shared") or parsed.get("locktype") == "dlm"
     if shared:
-        _need_lockd(context)
-    places = [_member(context, device) for device in devices]
-    host = "" if all(":" not in place for place in places) else context.node
-    own = "" if shared else given.get("systemid", get_system_id(context.machine))
-    automatic = given.get("setautoactivation", "y") != "n"
+        _require_lockd(context)
+    volume_keys = [_prepare_member(context, device) for device in devices]
+    host = "" if all(":" not in volume_key for volume_key in volume_keys) else context.node
+    owner_id = "" if shared else parsed.get("systemid", get_system_id(context.machine))
+    automatic = parsed.get("setautoactivation", "y") != "n"
     group = VolumeGroup(
         name,
-        make_uuid(name, *places, context.stage.time),
-        tuple(places),
+        make_uuid(name, *volume_keys, context.stage.time),
+        tuple(volume_keys),
         host,
-        system_id=own,
+        system_id=owner_id,
         lock_type="dlm" if shared else "",
         autoactivation=automatic,
-        tags=frozenset(given.get_all("addtag")),
+        tags=frozenset(parsed.get_all("addtag")),
     )
     context.stage.storage = context.stage.storage.with_group(group)
-    suffix = f" with system ID {own}" if own else ""
-    _said(context, f'Volume group "{name}" successfully created{suffix}')
+    suffix = f" with system ID {owner_id}" if owner_id else ""
+    _print_message(context, f'Volume group "{name}" successfully created{suffix}')
     if shared:
         start_locks(context.stage, context.node, group)
-        _said(context, f"VG {name} starting dlm lockspace")
-        _said(context, "Starting locking.  Waiting until locks are ready...")
+        _print_message(context, f"VG {name} starting dlm lockspace")
+        _print_message(context, "Starting locking.  Waiting until locks are ready...")
 
 
-def _member(context: MachineContext, device: str) -> str:
-    """The place of a device for a new group; it becomes a physical volume if it is none yet."""
-    place = _place(context, device)
-    owner = _owner(context, place)
+def _prepare_member(context: MachineContext, device: str) -> str:
+    """Return the volume key of a device for a new group, initializing it as a physical volume if needed."""
+    volume_key = _get_device_key(context, device)
+    owner = _find_owning_group(context, volume_key)
     if owner is not None:
         lines = (
             f"Physical volume '{device}' is already in volume group '{owner.name}'",
@@ -219,12 +221,12 @@ def _member(context: MachineContext, device: str) -> str:
         raise LvmError("\n  ".join(lines))
     if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
         _initialize(context, device)
-        _said(context, f'Physical volume "{device}" successfully created.')
-    return place
+        _print_message(context, f'Physical volume "{device}" successfully created.')
+    return volume_key
 
 
-def _need_lockd(context: MachineContext) -> None:
-    """Raise LvmError unless lvm.conf wants lvmlockd and it runs."""
+def _require_lockd(context: MachineContext) -> None:
+    """Raise LvmError unless lvmlockd is enabled in lvm.conf and running."""
     if read_setting(context.machine, "use_lvmlockd", "0") != "1":
         text = "Using a shared lock type requires lvmlockd (lvm.conf use_lvmlockd.)"
         raise LvmError(f"{text}\n  Run `vgcreate --help' for more information.", 3)
@@ -232,61 +234,61 @@ def _need_lockd(context: MachineContext) -> None:
         raise LvmError("Using a shared lock type requires lvmlockd.\n  Run `vgcreate --help' for more information.", 3)
 
 
-@_verb("vgchange")
+@_register_command("vgchange")
 def vgchange(context: MachineContext, arguments: list[str]) -> None:
     """vgchange -ay|-an|--systemid ID|--setautoactivation y|n|--addtag T|--deltag T|--lockstart|--lockstop [NAME...]"""
     long = ["activate=", "systemid=", "setautoactivation=", "addtag=", "deltag=", "lockstart", "lockstop", "locktype="]
-    given = _options(
+    parsed = _parse_options(
         "vgchange", arguments, "a:", long, idle="partial P sysinit ignorelockingfailure lock-opt= nolocking"
     )
-    names = given.operands or [one.name for one in list_reachable_groups(context.stage, context.node)]
-    extra = re.findall(r'"([^"]*)"', " ".join(value for name, value in given.options if name == "config"))
+    names = parsed.operands or [candidate.name for candidate in list_reachable_groups(context.stage, context.node)]
+    extra = re.findall(r'"([^"]*)"', " ".join(value for name, value in parsed.options if name == "config"))
     for name in names:
-        group = get_group(context.stage, context.node, name, others=not given.operands or bool(extra))
+        group = get_group(context.stage, context.node, name, others=not parsed.operands or bool(extra))
         if is_foreign(context.machine, group) and group.system_id not in extra:
-            if given.operands:
+            if parsed.operands:
                 raise LvmError(format_foreign_error(context.machine, group))
             continue
-        _change(context, given, group)
+        _change(context, parsed, group)
 
 
-def _change(context: MachineContext, given: ParsedOptions, group: VolumeGroup) -> None:
-    mode = given.get("a") or given.get("activate")
-    if given.has("lockstart"):
+def _change(context: MachineContext, parsed: ParsedOptions, group: VolumeGroup) -> None:
+    mode = parsed.get("a") or parsed.get("activate")
+    if parsed.has("lockstart"):
         if group.lock_type:
-            _need_lockd(context)
+            _require_lockd(context)
             start_locks(context.stage, context.node, group)
-            _said(context, f"VG {group.name} starting dlm lockspace")
-            _said(context, "Starting locking.  Waiting until locks are ready...")
-    elif given.has("lockstop"):
+            _print_message(context, f"VG {group.name} starting dlm lockspace")
+            _print_message(context, "Starting locking.  Waiting until locks are ready...")
+    elif parsed.has("lockstop"):
         start_locks(context.stage, context.node, group, start=False)
     elif mode:
         _activate_all(context, group, mode)
     else:
-        changed = _altered(context, given, group)
+        changed = _apply_group_options(context, parsed, group)
         context.stage.storage = context.stage.storage.with_group(changed)
-        _said(context, f'Volume group "{group.name}" successfully changed')
+        _print_message(context, f'Volume group "{group.name}" successfully changed')
 
 
-def _altered(context: MachineContext, given: ParsedOptions, group: VolumeGroup) -> VolumeGroup:
-    if given.has("systemid"):
-        wanted, own = given.get("systemid"), get_system_id(context.machine)
-        if wanted != own:
+def _apply_group_options(context: MachineContext, parsed: ParsedOptions, group: VolumeGroup) -> VolumeGroup:
+    if parsed.has("systemid"):
+        requested_id, local_id = parsed.get("systemid"), get_system_id(context.machine)
+        if requested_id != local_id:
             text = (
-                f"Requested system ID {wanted} does not match local system ID {own}."
-                if own
+                f"Requested system ID {requested_id} does not match local system ID {local_id}."
+                if local_id
                 else "No local system ID is set."
             )
-            _said(context, f"WARNING: {text}")
-            _said(context, f"WARNING: Volume group {group.name} might become inaccessible from this machine.")
-            if not given.has("yes", "y"):
+            _print_message(context, f"WARNING: {text}")
+            _print_message(context, f"WARNING: Volume group {group.name} might become inaccessible from this machine.")
+            if not parsed.has("yes", "y"):
                 raise LvmError(f"Volume group {group.name} system ID not changed.")
-        return replace(group, system_id=wanted)
-    if given.has("setautoactivation"):
-        return replace(group, autoactivation=given.get("setautoactivation") != "n")
-    if given.has("addtag", "deltag"):
-        return replace(group, tags=(group.tags | {*given.get_all("addtag")}) - {*given.get_all("deltag")})
-    raise _syntax("vgchange")
+        return replace(group, system_id=requested_id)
+    if parsed.has("setautoactivation"):
+        return replace(group, autoactivation=parsed.get("setautoactivation") != "n")
+    if parsed.has("addtag", "deltag"):
+        return replace(group, tags=(group.tags | {*parsed.get_all("addtag")}) - {*parsed.get_all("deltag")})
+    raise _make_syntax_error("vgchange")
 
 
 def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> None:
@@ -301,7 +303,7 @@ def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> Non
     if busy and mode.endswith("n"):
         raise LvmError(f'Can\'t deactivate volume group "{group.name}" with {busy} open logical volume(s)')
     count = sum(is_active(context.machine, group, volume) for volume in group.volumes)
-    _said(context, f'{count} logical volume(s) in volume group "{group.name}" now active')
+    _print_message(context, f'{count} logical volume(s) in volume group "{group.name}" now active')
     if busy:
         raise LvmError("")
 
@@ -313,25 +315,25 @@ def _switch(context: MachineContext, group: VolumeGroup, volume: str, mode: str)
         activate(context.stage, context.node, group, volume, shared=mode.startswith("s"))
 
 
-@_verb("vgextend")
+@_register_command("vgextend")
 def vgextend(context: MachineContext, arguments: list[str]) -> None:
     """vgextend NAME DEVICE...: add physical volumes to a group."""
-    given = _options("vgextend", arguments, "")
-    if len(given.operands) < 2:
-        raise _syntax("vgextend")
-    group = get_group(context.stage, context.node, given.operands[0])
-    places = tuple(_member(context, device) for device in given.operands[1:])
+    parsed = _parse_options("vgextend", arguments, "")
+    if len(parsed.operands) < 2:
+        raise _make_syntax_error("vgextend")
+    group = get_group(context.stage, context.node, parsed.operands[0])
+    places = tuple(_prepare_member(context, device) for device in parsed.operands[1:])
     context.stage.storage = context.stage.storage.with_group(replace(group, places=(*group.places, *places)))
-    _said(context, f'Volume group "{group.name}" successfully extended')
+    _print_message(context, f'Volume group "{group.name}" successfully extended')
 
 
-@_verb("vgremove")
+@_register_command("vgremove")
 def vgremove(context: MachineContext, arguments: list[str]) -> None:
     """vgremove [-f] NAME...: remove groups; those with volumes only with -f or -y."""
-    given = _options("vgremove", arguments, "")
-    for name in given.operands:
+    parsed = _parse_options("vgremove", arguments, "")
+    for name in parsed.operands:
         group = get_group(context.stage, context.node, name)
-        if group.volumes and not given.has("f", "force", "y", "yes"):
+        if group.volumes and not parsed.has("f", "force", "y", "yes"):
             question = (
                 f'Do you really want to remove volume group "{name}" containing {len(group.volumes)} logical volumes?'
             )
@@ -340,24 +342,24 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
         for volume in group.volumes:
             _remove_volume(context, get_group(context.stage, context.node, name), volume)
         context.stage.storage = context.stage.storage.without_group(group)
-        _said(context, f'Volume group "{name}" successfully removed')
+        _print_message(context, f'Volume group "{name}" successfully removed')
 
 
 # -- logical volumes ---------------------------------------------------------------------------------------------------
 
 
-@_verb("lvcreate")
+@_register_command("lvcreate")
 def lvcreate(context: MachineContext, arguments: list[str]) -> None:
     """lvcreate -L SIZE|-l EXTENTS [-n NAME] GROUP; other types than a linear volume are not simulated."""
     long = ["size=", "extents=", "name=", "activate=", "setautoactivation="]
     idle = "zero= Z= wipesignatures= W= addtag= contiguous= type="
-    given = _options("lvcreate", arguments, "L:l:n:a:", long, idle=idle)
-    if not given.operands:
-        raise _syntax("lvcreate")
-    name = given.get("n") or given.get("name")
-    group = get_group(context.stage, context.node, given.operands[0].removeprefix("/dev/").partition("/")[0])
-    size = given.get("L") or given.get("size")
-    extents = _size(context, size) if size else _share(group, given.get("l") or given.get("extents"))
+    parsed = _parse_options("lvcreate", arguments, "L:l:n:a:", long, idle=idle)
+    if not parsed.operands:
+        raise _make_syntax_error("lvcreate")
+    name = parsed.get("n") or parsed.get("name")
+    group = get_group(context.stage, context.node, parsed.operands[0].removeprefix("/dev/").partition("/")[0])
+    size = parsed.get("L") or parsed.get("size")
+    extents = _parse_size(context, size) if size else _parse_extents(group, parsed.get("l") or parsed.get("extents"))
     name = name or next(f"lvol{number}" for number in range(999) if f"lvol{number}" not in group.volumes)
     if name in group.volumes:
         raise LvmError(f'Logical Volume "{name}" already exists in volume group "{group.name}"')
@@ -366,33 +368,33 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         raise LvmError(f'Volume group "{group.name}" has {text}')
     group = replace(group, volumes={**group.volumes, name: extents})
     context.stage.storage = context.stage.storage.with_group(group)
-    mode = given.get("a") or given.get("activate") or "y"
+    mode = parsed.get("a") or parsed.get("activate") or "y"
     _switch(context, group, name, mode)
-    _said(context, f'Logical volume "{name}" created.')
+    _print_message(context, f'Logical volume "{name}" created.')
 
 
-def _size(context: MachineContext, text: str) -> int:
-    """A size such as ``450``, ``450M`` or ``1.5G`` in extents, rounded up. Raises LvmError."""
-    found = re.fullmatch(r"(\d+(?:\.\d+)?)([kmgte]?)(?:i?b)?", text.lower())
-    if not found:
+def _parse_size(context: MachineContext, text: str) -> int:
+    """Convert a size such as ``450M`` or ``1.5G`` to extents, rounding up. Raises LvmError."""
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)([kmgte]?)(?:i?b)?", text.lower())
+    if not match:
         raise LvmError(f"Invalid argument for --size: {text}\n  Error during parsing of command line.", 3)
-    size = float(found[1]) * UNITS[found[2]]
+    size = float(match[1]) * UNITS[match[2]]
     extents = int(-(-size // EXTENT))
     if extents * EXTENT != size:
-        _said(context, f"Rounding up size to full physical extent {extents * EXTENT:.2f} MiB")
+        _print_message(context, f"Rounding up size to full physical extent {extents * EXTENT:.2f} MiB")
     return extents
 
 
-def _share(group: VolumeGroup, text: str) -> int:
-    """A number of extents, or a part of the group such as ``100%FREE`` or ``50%VG``."""
-    found = re.fullmatch(r"(\d+)(?:%(FREE|VG|PVS))?", text)
-    if not found:
+def _parse_extents(group: VolumeGroup, text: str) -> int:
+    """Convert an extent count or a percentage such as ``100%FREE`` to extents."""
+    match = re.fullmatch(r"(\d+)(?:%(FREE|VG|PVS))?", text)
+    if not match:
         raise LvmError("Please specify either size or extents.\n  Run `lvcreate --help' for more information.", 3)
     whole = {"FREE": group.free, "VG": group.extents, "PVS": group.extents}
-    return int(found[1]) * whole[found[2]] // 100 if found[2] else int(found[1])
+    return int(match[1]) * whole[match[2]] // 100 if match[2] else int(match[1])
 
 
-def _split(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
+def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
     """The group and the name in ``vg/lv`` or ``/dev/vg/lv``. Raises LvmError."""
     name, _, volume = text.removeprefix("/dev/").partition("/")
     group = get_group(context.stage, context.node, name)
@@ -401,15 +403,15 @@ def _split(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
     return group, volume
 
 
-@_verb("lvchange")
+@_register_command("lvchange")
 def lvchange(context: MachineContext, arguments: list[str]) -> None:
     """lvchange -ay|-an GROUP[/NAME]...: activate or deactivate logical volumes."""
-    given = _options("lvchange", arguments, "a:", ["activate="], idle="partial P K ignoreactivationskip")
-    mode = given.get("a") or given.get("activate")
-    if not mode or not given.operands:
-        raise _syntax("lvchange")
-    for operand in given.operands:
-        group, volume = _split(context, operand)
+    parsed = _parse_options("lvchange", arguments, "a:", ["activate="], idle="partial P K ignoreactivationskip")
+    mode = parsed.get("a") or parsed.get("activate")
+    if not mode or not parsed.operands:
+        raise _make_syntax_error("lvchange")
+    for operand in parsed.operands:
+        group, volume = _parse_volume_name(context, operand)
         for name in [volume] if volume else list(group.volumes):
             _switch(context, group, name, mode)
 
@@ -421,33 +423,33 @@ def _remove_volume(context: MachineContext, group: VolumeGroup, name: str) -> No
     rest = {key: size for key, size in group.volumes.items() if key != name}
     storage = context.stage.storage.without_volumes(f"lv:{group.key}/{name}")
     context.stage.storage = storage.with_group(replace(group, volumes=rest))
-    _said(context, f'Logical volume "{name}" successfully removed.')
+    _print_message(context, f'Logical volume "{name}" successfully removed.')
 
 
-@_verb("lvremove")
+@_register_command("lvremove")
 def lvremove(context: MachineContext, arguments: list[str]) -> None:
     """lvremove [-y] GROUP[/NAME]...: remove logical volumes; active ones only with -f or -y."""
-    given = _options("lvremove", arguments, "")
-    for operand in given.operands:
-        group, volume = _split(context, operand)
+    parsed = _parse_options("lvremove", arguments, "")
+    for operand in parsed.operands:
+        group, volume = _parse_volume_name(context, operand)
         for name in [volume] if volume else list(group.volumes):
-            if is_active(context.machine, group, name) and not given.has("f", "force", "y", "yes"):
+            if is_active(context.machine, group, name) and not parsed.has("f", "force", "y", "yes"):
                 context.err(f"Do you really want to remove active logical volume {group.name}/{name}? [y/n]: [n]\n")
                 raise LvmError(f"Logical volume {group.name}/{name} not removed.")
             _remove_volume(context, get_group(context.stage, context.node, group.name), name)
 
 
-@_verb("lvextend")
+@_register_command("lvextend")
 def lvextend(context: MachineContext, arguments: list[str]) -> None:
     """lvextend -L [+]SIZE|-l [+]EXTENTS GROUP/NAME: make a logical volume larger."""
-    given = _options("lvextend", arguments, "L:l:r", ["size=", "extents=", "resizefs"])
-    if not given.operands:
-        raise _syntax("lvextend")
-    group, name = _split(context, given.operands[0])
+    parsed = _parse_options("lvextend", arguments, "L:l:r", ["size=", "extents=", "resizefs"])
+    if not parsed.operands:
+        raise _make_syntax_error("lvextend")
+    group, name = _parse_volume_name(context, parsed.operands[0])
     if not name:
-        raise _syntax("lvextend")
-    size, extents = given.get("L") or given.get("size"), given.get("l") or given.get("extents")
-    amount = _size(context, size.lstrip("+")) if size else _share(group, extents.lstrip("+"))
+        raise _make_syntax_error("lvextend")
+    size, extents = parsed.get("L") or parsed.get("size"), parsed.get("l") or parsed.get("extents")
+    amount = _parse_size(context, size.lstrip("+")) if size else _parse_extents(group, extents.lstrip("+"))
     old = group.volumes[name]
     new = old + amount if (size or extents).startswith("+") else amount
     if new - old > group.free:
@@ -455,20 +457,20 @@ def lvextend(context: MachineContext, arguments: list[str]) -> None:
     if new <= old:
         raise LvmError(f"New size given ({new} extents) not larger than existing size ({old} extents)")
     context.stage.storage = context.stage.storage.with_group(replace(group, volumes={**group.volumes, name: new}))
-    sizes = f"from {_mib(old)} ({old} extents) to {_mib(new)} ({new} extents)"
-    _said(context, f"Size of logical volume {group.name}/{name} changed {sizes}.")
-    _said(context, f"Logical volume {group.name}/{name} successfully resized.")
+    sizes = f"from {_format_mib(old)} ({old} extents) to {_format_mib(new)} ({new} extents)"
+    _print_message(context, f"Size of logical volume {group.name}/{name} changed {sizes}.")
+    _print_message(context, f"Logical volume {group.name}/{name} successfully resized.")
 
 
-def _mib(extents: int) -> str:
+def _format_mib(extents: int) -> str:
     size = extents * EXTENT
     return f"{size:.2f} MiB" if size < 1024 else f"{size / 1024:.2f} GiB"
 
 
-@_verb("lvmconfig")
+@_register_command("lvmconfig")
 def lvmconfig(context: MachineContext, arguments: list[str]) -> None:
     """lvmconfig SECTION/NAME...: settings of lvm.conf."""
-    for name in _options("lvmconfig", arguments, "", idle="type= typeconfig=").operands:
+    for name in _parse_options("lvmconfig", arguments, "", idle="type= typeconfig=").operands:
         value = read_setting(context.machine, name.rpartition("/")[2])
         if not value:
             raise LvmError(f"Configuration node {name} not found")
@@ -476,16 +478,16 @@ def lvmconfig(context: MachineContext, arguments: list[str]) -> None:
         context.out(f"{name.rpartition('/')[2]}={shown}\n")
 
 
-@_verb("pvscan")
+@_register_command("pvscan")
 def pvscan(context: MachineContext, arguments: list[str]) -> None:
     """pvscan [--cache]: physical volumes are always known here."""
-    _options("pvscan", arguments, "a:", ["cache", "activate="])
+    _parse_options("pvscan", arguments, "a:", ["cache", "activate="])
 
 
-@_verb("vgscan")
+@_register_command("vgscan")
 def vgscan(context: MachineContext, arguments: list[str]) -> None:
     """vgscan: the volume groups that are found."""
-    _options("vgscan", arguments, "", ["cache", "mknodes"])
+    _parse_options("vgscan", arguments, "", ["cache", "mknodes"])
     for group in list_reachable_groups(context.stage, context.node):
         if not is_foreign(context.machine, group):
-            _said(context, f'Found volume group "{group.name}" using metadata type lvm2')
+            _print_message(context, f'Found volume group "{group.name}" using metadata type lvm2')

@@ -17,7 +17,7 @@ UNITS = (("t", 1024 * 1024), ("g", 1024), ("m", 1))
 
 @dataclass(frozen=True, slots=True)
 class ReportRow:
-    """What a line of a report is about: a group, one of its volumes, or a physical volume (by its device)."""
+    """The subject of a report line: a volume group, a logical volume or a physical volume."""
 
     context: MachineContext
     group: VolumeGroup | None = None
@@ -33,7 +33,7 @@ class ReportRow:
 
 @dataclass(frozen=True, slots=True)
 class ReportColumn:
-    """A column: its heading, its least width, how its value is made, and whether that is set to the right."""
+    """A column's heading, minimum width, value function and alignment."""
 
     heading: str
     value: Callable[[ReportRow], str]
@@ -79,15 +79,15 @@ def _pv_size(row: ReportRow) -> int:
 
 
 def _pv_free(row: ReportRow) -> int:
-    """What is free on a physical volume; the first ones of a group are filled first."""
+    """Return the free space on a physical volume. A group's volumes are filled in order."""
     if row.group is None:
         return get_size(row.device)
     used = sum(row.group.volumes.values())
-    for place in row.group.places:
-        own = count_extents(place)
-        if place.rpartition(":")[2] == row.device:
-            return (own - min(used, own)) * EXTENT
-        used -= min(used, own)
+    for volume_key in row.group.places:
+        extents = count_extents(volume_key)
+        if volume_key.rpartition(":")[2] == row.device:
+            return (extents - min(used, extents)) * EXTENT
+        used -= min(used, extents)
     return 0
 
 
@@ -138,88 +138,90 @@ USUAL = {
 PREFIXES = {"vgs": "vg_", "lvs": "lv_", "pvs": "pv_"}
 
 
-def _fields(report: str, wanted: Sequence[str]) -> list[ReportColumn]:
-    """The columns that are asked for with -o. Raises LvmError for an unknown one."""
+def _parse_columns(report: str, wanted: Sequence[str]) -> list[ReportColumn]:
+    """Parse the columns requested with -o. Raises LvmError for an unknown column."""
     names = USUAL[report].split()
     for text in wanted:
         added = text.startswith("+")
-        chosen = [_named(report, name) for name in text.lstrip("+").split(",") if name]
+        chosen = [_resolve_column(report, name) for name in text.lstrip("+").split(",") if name]
         names = [*names, *chosen] if added else chosen
     return [FIELDS[name] for name in names]
 
 
-def _named(report: str, name: str) -> str:
-    own = PREFIXES[report]
-    found = next((each for each in (name, own + name, f"vg_{name}", f"lv_{name}") if each in FIELDS), "")
-    if not found:
+def _resolve_column(report: str, name: str) -> str:
+    prefix = PREFIXES[report]
+    column = next(
+        (candidate for candidate in (name, prefix + name, f"vg_{name}", f"lv_{name}") if candidate in FIELDS), ""
+    )
+    if not column:
         raise Unsupported(f"{report} -o {name}")
-    return found
+    return column
 
 
-def _rows(context: MachineContext, report: str, given: ParsedOptions) -> Iterator[ReportRow]:
-    """What a report lists: all that the machine may use, or what is named. Raises LvmError."""
-    others = given.has("foreign")
+def _list_rows(context: MachineContext, report: str, parsed: ParsedOptions) -> Iterator[ReportRow]:
+    """List the named objects, or all that the machine can use. Raises LvmError."""
+    others = parsed.has("foreign")
     if report == "pvs":
-        yield from _devices_of(context, given, others)
+        yield from _list_device_rows(context, parsed, others)
         return
-    for operand in given.operands or [group.name for group in list_reachable_groups(context.stage, context.node)]:
+    for operand in parsed.operands or [group.name for group in list_reachable_groups(context.stage, context.node)]:
         name, _, volume = operand.removeprefix("/dev/").partition("/")
-        group = get_group(context.stage, context.node, name, others=others or not given.operands)
+        group = get_group(context.stage, context.node, name, others=others or not parsed.operands)
         if is_foreign(context.machine, group) and not others:
             if "unknown" in format_foreign_error(context.machine, group):
                 context.err(f"  {format_foreign_error(context.machine, group)}\n")
             continue
         if volume and volume not in group.volumes:
             raise LvmError(f'Failed to find logical volume "{operand}"')
-        yield from [ReportRow(context, group)] if report == "vgs" else _volumes(context, group, volume)
+        yield from [ReportRow(context, group)] if report == "vgs" else _list_volume_rows(context, group, volume)
 
 
-def _volumes(context: MachineContext, group: VolumeGroup, only: str) -> Iterator[ReportRow]:
+def _list_volume_rows(context: MachineContext, group: VolumeGroup, only: str) -> Iterator[ReportRow]:
     return (ReportRow(context, group, name) for name in sorted(group.volumes) if only in ("", name))
 
 
-def _devices_of(context: MachineContext, given: ParsedOptions, others: bool) -> Iterator[ReportRow]:
+def _list_device_rows(context: MachineContext, parsed: ParsedOptions, others: bool) -> Iterator[ReportRow]:
     stage, node = context.stage, context.node
-    owners = {place: group for group in stage.storage.groups.values() for place in group.places}
-    for place, volume in sorted(stage.storage.volumes.items()):
-        host, _, device = place.rpartition(":")
-        if volume.fstype != LVM_MEMBER or host not in ("", node) or not can_reach(stage, node, place):
+    owners = {volume_key: group for group in stage.storage.groups.values() for volume_key in group.places}
+    for volume_key, volume in sorted(stage.storage.volumes.items()):
+        host, _, device = volume_key.rpartition(":")
+        if volume.fstype != LVM_MEMBER or host not in ("", node) or not can_reach(stage, node, volume_key):
             continue
-        group = owners.get(place)
+        group = owners.get(volume_key)
         hidden = group is not None and is_foreign(context.machine, group) and not others
-        if not hidden and (not given.operands or device in given.operands):
+        if not hidden and (not parsed.operands or device in parsed.operands):
             yield ReportRow(context, group, device=device)
 
 
-def _cell(field: ReportColumn, row: ReportRow) -> str:
-    """The text in a column; "" if the line has no group or no volume that the column could tell about."""
+def _format_cell(field: ReportColumn, row: ReportRow) -> str:
+    """Format a cell, or return "" if the column does not apply to the row."""
     lacking = (row.group is None and field in GROUP_FIELDS.values()) or (
         not row.volume and field in VOLUME_FIELDS.values()
     )
     return "" if lacking else field.value(row)
 
 
-def _report(report: str) -> Callable[[MachineContext, list[str]], int]:
+def _build_report(report: str) -> Callable[[MachineContext, list[str]], int]:
     def run(context: MachineContext, arguments: list[str]) -> int:
         idle = "quiet q verbose v config= nolocking ignorelockingfailure partial P all a"
         refused = "units= select= S= sort= O= rows nameprefixes reportformat= segments unquoted"
         long = ["options=", "noheadings", "foreign", "separator=", "shared"]
-        given = getopt(report, arguments, "o:", long, idle=idle, refused=refused, status=3)
+        parsed = getopt(report, arguments, "o:", long, idle=idle, refused=refused, status=3)
         try:
-            fields = _fields(report, [*given.get_all("o"), *given.get_all("options")])
-            rows = [[_cell(field, row) for field in fields] for row in _rows(context, report, given)]
+            fields = _parse_columns(report, [*parsed.get_all("o"), *parsed.get_all("options")])
+            rows = [[_format_cell(field, row) for field in fields] for row in _list_rows(context, report, parsed)]
         except LvmError as error:
             return context.fail(f"  {error}", error.status)
         if rows:
-            _print(context, fields, rows, given)
+            _print(context, fields, rows, parsed)
         return 0
 
     run.__doc__ = f"{report} [-o [+]FIELD,...] [--noheadings] [--foreign] [NAME...]"
     return run
 
 
-def _print(context: MachineContext, fields: list[ReportColumn], rows: list[list[str]], given: ParsedOptions) -> None:
-    headings = [] if given.has("noheadings") else [[field.heading for field in fields]]
+def _print(context: MachineContext, fields: list[ReportColumn], rows: list[list[str]], parsed: ParsedOptions) -> None:
+    headings = [] if parsed.has("noheadings") else [[field.heading for field in fields]]
     columns = list(zip(*headings, *rows, strict=True))
     widths = [max(field.width, *map(len, column)) for field, column in zip(fields, columns, strict=True)]
     for row in headings:
@@ -230,12 +232,12 @@ def _print(context: MachineContext, fields: list[ReportColumn], rows: list[list[
         context.out(f"  {line}\n")
 
 
-REPORTS = {name: _report(name) for name in USUAL}
+REPORTS = {name: _build_report(name) for name in USUAL}
 for _name, _function in REPORTS.items():
     command(_name)(_function)
 
 
-def _mib(mib: int) -> str:
+def _format_mib(mib: int) -> str:
     shown = format_size(mib)
     return f"{shown[:-1]} {shown[-1].upper()}iB"
 
@@ -243,9 +245,9 @@ def _mib(mib: int) -> str:
 @command("vgdisplay")
 def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
     """vgdisplay [NAME...]: the groups that the machine may use, a line for each property."""
-    given = getopt("vgdisplay", arguments, "", idle="foreign v", status=3)
+    parsed = getopt("vgdisplay", arguments, "", idle="foreign v", status=3)
     try:
-        rows = list(_rows(context, "vgs", given))
+        rows = list(_list_rows(context, "vgs", parsed))
     except LvmError as error:
         return context.fail(f"  {error}", error.status)
     for group in (row.known for row in rows):
@@ -258,11 +260,11 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
             "VG Status": "resizable",
             "Cur LV": str(len(group.volumes)),
             "Cur PV": str(len(group.places)),
-            "VG Size": _mib(group.extents * EXTENT),
+            "VG Size": _format_mib(group.extents * EXTENT),
             "PE Size": f"{EXTENT}.00 MiB",
             "Total PE": str(group.extents),
-            "Alloc PE / Size": f"{used} / {_mib(used * EXTENT) if used else '0   '}",
-            "Free  PE / Size": f"{group.free} / {_mib(group.free * EXTENT) if group.free else '0   '}",
+            "Alloc PE / Size": f"{used} / {_format_mib(used * EXTENT) if used else '0   '}",
+            "Free  PE / Size": f"{group.free} / {_format_mib(group.free * EXTENT) if group.free else '0   '}",
             "VG UUID": group.uuid,
         }
         context.out("  --- Volume group ---\n")
@@ -273,9 +275,9 @@ def vgdisplay(context: MachineContext, arguments: list[str]) -> int:
 @command("lvdisplay")
 def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
     """lvdisplay [GROUP[/NAME]...]: the logical volumes, a line for each property."""
-    given = getopt("lvdisplay", arguments, "", idle="foreign v", status=3)
+    parsed = getopt("lvdisplay", arguments, "", idle="foreign v", status=3)
     try:
-        rows = list(_rows(context, "lvs", given))
+        rows = list(_list_rows(context, "lvs", parsed))
     except LvmError as error:
         return context.fail(f"  {error}", error.status)
     for row in rows:
@@ -286,7 +288,7 @@ def lvdisplay(context: MachineContext, arguments: list[str]) -> int:
             "VG Name": group.name,
             "LV Write Access": "read/write",
             "LV Status": "available" if _active(row) else "NOT available",
-            "LV Size": _mib(extents * EXTENT),
+            "LV Size": _format_mib(extents * EXTENT),
             "Current LE": str(extents),
         }
         context.out("  --- Logical volume ---\n")

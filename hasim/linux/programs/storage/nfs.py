@@ -10,9 +10,9 @@ from hasim.linux.storage.nfs import NfsExport, export, is_serving, list_exports,
 _DEFAULTS = ("sync", "wdelay", "hide", "no_subtree_check")
 
 
-def _all_options(given: str) -> str:
+def _add_default_options(parsed: str) -> str:
     """The options as ``exportfs -v`` shows them: the given ones with the defaults of exports(5)."""
-    words = [word for word in given.split(",") if word]
+    words = [word for word in parsed.split(",") if word]
     fsid = [word for word in words if word.startswith("fsid=")]
     mode = "rw" if "rw" in words else "ro"
     squash = "no_root_squash" if "no_root_squash" in words else "root_squash"
@@ -20,30 +20,36 @@ def _all_options(given: str) -> str:
     return ",".join((first, *_DEFAULTS[1:], *fsid, "sec=sys", mode, squash, "no_all_squash"))
 
 
-def _line(directory: str, rest: str) -> str:
-    """A directory and who may mount it; after a long name on a line of its own."""
+def _format_export(directory: str, rest: str) -> str:
+    """Format a directory and its client, wrapping after a long name."""
     return f"{directory:<14}\t{rest}\n" if len(directory) < 15 else f"{directory}\n\t\t{rest}\n"
 
 
 @command("exportfs")
 def exportfs(context: MachineContext, arguments: list[str]) -> int:
     """exportfs [-v]; exportfs -o OPTIONS CLIENT:DIRECTORY...; exportfs -u CLIENT:DIRECTORY...; exportfs -ua|-r|-a"""
-    given = getopt("exportfs", arguments, "vo:uari", idle="f s")
-    if given.operands:
-        return max(_change(context, operand, given.get("o"), "u" in given, "v" in given) for operand in given.operands)
-    if "r" in given or "a" in given:
-        listed = [] if "u" in given else _configured(context)
-        kept = [] if "r" in given or "u" in given else list_exports(context.machine)
-        set_exports(context.stage, context.node, [*kept, *(one for one in listed if one not in kept)])
+    parsed = getopt("exportfs", arguments, "vo:uari", idle="f s")
+    if parsed.operands:
+        return max(
+            _change(context, operand, parsed.get("o"), "u" in parsed, "v" in parsed) for operand in parsed.operands
+        )
+    if "r" in parsed or "a" in parsed:
+        listed = [] if "u" in parsed else _read_exports_file(context)
+        retained = [] if "r" in parsed or "u" in parsed else list_exports(context.machine)
+        set_exports(context.stage, context.node, [*retained, *(entry for entry in listed if entry not in retained)])
         return 0
-    for one in list_exports(context.machine):
-        client = "<world>" if one.client == "*" else one.client
-        context.out(_line(one.directory, f"{client}({_all_options(one.options)})" if "v" in given else client))
+    for entry in list_exports(context.machine):
+        client = "<world>" if entry.client == "*" else entry.client
+        context.out(
+            _format_export(
+                entry.directory, f"{client}({_add_default_options(entry.options)})" if "v" in parsed else client
+            )
+        )
     return 0
 
 
-def _configured(context: MachineContext) -> list[NfsExport]:
-    """What /etc/exports lists."""
+def _read_exports_file(context: MachineContext) -> list[NfsExport]:
+    """Read the exports in /etc/exports."""
     text = context.tree.read("/etc/exports") if context.tree.is_file("/etc/exports") else ""
     rows = [line.partition("#")[0].split() for line in text.splitlines()]
     pairs = [(row[0], word) for row in rows for word in row[1:]]
@@ -68,8 +74,8 @@ def _change(context: MachineContext, operand: str, options: str, away: bool, cha
 @command("showmount")
 def showmount(context: MachineContext, arguments: list[str]) -> int:
     """showmount -e [HOST]: what a server exports."""
-    given = getopt("showmount", arguments, "e", ("exports",), idle="no-headers", refused="a d all directories")
-    host = given.operands[0] if given.operands else "localhost"
+    parsed = getopt("showmount", arguments, "e", ("exports",), idle="no-headers", refused="a d all directories")
+    host = parsed.operands[0] if parsed.operands else "localhost"
     address = resolve(context.stage, context.node, host)
     if address is None:
         return context.fail("clnt_create: RPC: Unknown host")
@@ -81,7 +87,7 @@ def showmount(context: MachineContext, arguments: list[str]) -> int:
         return context.fail("clnt_create: RPC: Unable to receive")
     context.out(f"Export list for {host}:\n")
     listed = list_exports(machine)
-    width = max((len(one.directory) for one in listed), default=0)
-    for one in reversed(listed):
-        context.out(f"{one.directory:<{width}} {'(everyone)' if one.client == '*' else one.client}\n")
+    width = max((len(entry.directory) for entry in listed), default=0)
+    for entry in reversed(listed):
+        context.out(f"{entry.directory:<{width}} {'(everyone)' if entry.client == '*' else entry.client}\n")
     return 0

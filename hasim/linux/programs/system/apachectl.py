@@ -22,9 +22,9 @@ def run_httpd(context: MachineContext, arguments: list[str]) -> int:
     if "-t" in arguments or "-M" in arguments:
         return _check(context, arguments)
     if "-k" in arguments:
-        place = arguments.index("-k")
-        verb = arguments[place + 1] if place + 1 < len(arguments) else ""
-        rest = arguments[:place] + arguments[place + 2 :]
+        position = arguments.index("-k")
+        verb = arguments[position + 1] if position + 1 < len(arguments) else ""
+        rest = arguments[:position] + arguments[position + 2 :]
         return _signal(context, verb, rest) if verb != "start" else _start(context, rest)
     return _start(context, arguments)
 

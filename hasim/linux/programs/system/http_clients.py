@@ -14,7 +14,7 @@ _NO_ROUTE_SECONDS = 3.0
 
 
 def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | ConnectFailure | None]:
-    """The host and port of a URL, and the response from there or why there is none; None for an unknown host name."""
+    """Return a URL's host, port, and response or connection error. Returns None for an unknown host."""
     match = _URL.fullmatch(url)
     if match is None or (match[1] or "http") != "http":
         raise CommandUsageError(f"hasim does not model this: fetching {url}", 3)
@@ -45,52 +45,52 @@ def curl(context: MachineContext, arguments: list[str]) -> int:
         "write-out=",
         "max-time=",
     )
-    given = getopt("curl", arguments, "sSfIio:w:m:", long, idle=_CURL_IDLE, refused=_CURL_REFUSED, status=2)
-    if not given.operands:
+    parsed = getopt("curl", arguments, "sSfIio:w:m:", long, idle=_CURL_IDLE, refused=_CURL_REFUSED, status=2)
+    if not parsed.operands:
         raise CommandUsageError("curl: try 'curl --help' or 'curl --manual' for more information", 2)
     status = 0
-    for url in given.operands:
-        status = _curl_one(context, given, url)
+    for url in parsed.operands:
+        status = _curl_one(context, parsed, url)
     return status
 
 
-def _curl_one(context: MachineContext, given: ParsedOptions, url: str) -> int:
-    quiet = given.has("s", "silent") and not given.has("S", "show-error")
+def _curl_one(context: MachineContext, parsed: ParsedOptions, url: str) -> int:
+    quiet = parsed.has("s", "silent") and not parsed.has("S", "show-error")
     host, port, answer = _fetch(context, url)
     if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
-        code, text = _curl_trouble(context, given, host, port, answer)
+        code, text = _describe_curl_error(context, parsed, host, port, answer)
         if not quiet:
             context.err(f"curl: ({code}) {text}\n")
-        if form := given.get("w") or given.get("write-out"):
-            context.out(_write_out(form, 0, 0))
+        if form := parsed.get("w") or parsed.get("write-out"):
+            context.out(_expand_write_out(form, 0, 0))
         return code
-    failed = answer.status >= 400 and given.has("f", "fail")
+    failed = answer.status >= 400 and parsed.has("f", "fail")
     if failed and not quiet:
         context.err(f"curl: (22) The requested URL returned error: {answer.status} {answer.reason}\n")
     text = ""
-    if given.has("I", "i", "head", "include"):
+    if parsed.has("I", "i", "head", "include"):
         length = len(answer.body.encode())
         text = f"HTTP/1.1 {answer.status} {answer.reason}\r\nServer: Apache\r\nContent-Length: {length}\r\n"
         text += f"Content-Type: {answer.kind}\r\n\r\n"
-    if not given.has("I", "head") and not failed:
+    if not parsed.has("I", "head") and not failed:
         text += answer.body
-    output = given.get("o") or given.get("output")
+    output = parsed.get("o") or parsed.get("output")
     if output:
         context.files.write(resolve_operand(context, output), text)
     else:
         context.out(text)
-    if form := given.get("w") or given.get("write-out"):
-        context.out(_write_out(form, answer.status, len(answer.body.encode())))
+    if form := parsed.get("w") or parsed.get("write-out"):
+        context.out(_expand_write_out(form, answer.status, len(answer.body.encode())))
     return 22 if failed else 0
 
 
-def _write_out(form: str, status: int, size: int) -> str:
+def _expand_write_out(form: str, status: int, size: int) -> str:
     text = form.replace("%{http_code}", f"{status:03d}").replace("%{response_code}", f"{status:03d}")
     return text.replace("%{size_download}", str(size)).replace("\\n", "\n").replace("\\t", "\t")
 
 
-def _curl_trouble(
-    context: MachineContext, given: ParsedOptions, host: str, port: int, answer: HttpResponse | ConnectFailure | None
+def _describe_curl_error(
+    context: MachineContext, parsed: ParsedOptions, host: str, port: int, answer: HttpResponse | ConnectFailure | None
 ) -> tuple[int, str]:
     if answer is None:
         unknown = "; Unknown error" if context.dialect.has_centos_7_programs else ""
@@ -99,7 +99,7 @@ def _curl_trouble(
         if context.dialect.has_centos_7_programs:
             return 7, f"Failed connect to {host}:{port}; {answer}"
         return 7, f"Failed to connect to {host} port {port}: {answer}"
-    seconds = float(given.get("m") or given.get("max-time") or 60)
+    seconds = float(parsed.get("m") or parsed.get("max-time") or 60)
     context.wait(seconds)
     return 28, f"Operation timed out after {round(seconds * 1000)} milliseconds with 0 bytes received"
 
@@ -108,11 +108,11 @@ def _curl_trouble(
 def wget(context: MachineContext, arguments: list[str]) -> int:
     """wget [-q] [-O FILE|-] URL"""
     long = ("quiet", "output-document=", "spider", "timeout=")
-    given = getopt("wget", arguments, "qO:T:", long, idle="t= tries= no-check-certificate", refused="S n v no-verbose")
-    if not given.operands:
+    parsed = getopt("wget", arguments, "qO:T:", long, idle="t= tries= no-check-certificate", refused="S n v no-verbose")
+    if not parsed.operands:
         raise CommandUsageError("wget: missing URL\nUsage: wget [OPTION]... [URL]...")
-    url = given.operands[0]
-    quiet = given.has("q", "quiet")
+    url = parsed.operands[0]
+    quiet = parsed.has("q", "quiet")
     host, port, answer = _fetch(context, url)
     if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
         reason = (
@@ -123,7 +123,7 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
             else "timed out"
         )
         if reason == "timed out":
-            context.wait(float(given.get("T") or given.get("timeout") or 60))
+            context.wait(float(parsed.get("T") or parsed.get("timeout") or 60))
         if not quiet:
             context.err(f"wget: {host}:{port}: failed: {reason}.\n")
         return 4
@@ -131,15 +131,15 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
         if not quiet:
             context.err(f"ERROR {answer.status}: {answer.reason}.\n")
         return 8
-    _save(context, given, url, answer.body, quiet)
+    _save(context, parsed, url, answer.body, quiet)
     return 0
 
 
-def _save(context: MachineContext, given: ParsedOptions, url: str, body: str, quiet: bool) -> None:
+def _save(context: MachineContext, parsed: ParsedOptions, url: str, body: str, quiet: bool) -> None:
     name = (
-        given.get("O") or given.get("output-document") or url.partition("://")[2].partition("/")[2].rpartition("/")[2]
+        parsed.get("O") or parsed.get("output-document") or url.partition("://")[2].partition("/")[2].rpartition("/")[2]
     )
-    if "spider" in given:
+    if "spider" in parsed:
         return
     if name == "-":
         context.out(body)

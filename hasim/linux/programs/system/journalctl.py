@@ -18,32 +18,32 @@ _REFUSED = "k dmesg g= grep= o= output= p= priority= t= identifier="
 @command("journalctl")
 def journalctl(context: MachineContext, arguments: list[str]) -> int:
     """journalctl [-u UNIT] [-n LINES] [-r] [-f] [-b] [-S TIME] [-U TIME]"""
-    given = getopt("journalctl", arguments, "u:n:frbqS:U:", _LONG, idle=_IDLE, refused=_REFUSED)
-    lines = _in_time(context, given, split_lines(str(context.machine.journal)))
-    names = [normalize_unit_name(name) for name in (*given.get_all("u"), *given.get_all("unit"))]
+    parsed = getopt("journalctl", arguments, "u:n:frbqS:U:", _LONG, idle=_IDLE, refused=_REFUSED)
+    lines = _filter_by_time(context, parsed, split_lines(str(context.machine.journal)))
+    names = [normalize_unit_name(name) for name in (*parsed.get_all("u"), *parsed.get_all("unit"))]
     if names:
-        found = [systemd.get_unit_file(context.machine, name) for name in names]
-        wanted = {line for unit in found if unit for line in filter_unit_lines(context, unit)}
-        lines = [line for line in lines if line in wanted]
-    count = given.get("n") or given.get("lines") or ("10" if given.has("f", "follow") else "")
+        unit_files = [systemd.get_unit_file(context.machine, name) for name in names]
+        unit_lines = {line for unit in unit_files if unit for line in filter_unit_lines(context, unit)}
+        lines = [line for line in lines if line in unit_lines]
+    count = parsed.get("n") or parsed.get("lines") or ("10" if parsed.has("f", "follow") else "")
     if count.isdigit():
         lines = lines[len(lines) - min(int(count), len(lines)) :]
-    if context.dialect.has_systemd_219 and not given.has("q", "quiet"):
+    if context.dialect.has_systemd_219 and not parsed.has("q", "quiet"):
         start, end = (format_systemd_time(t, context.stage.timezone) for t in (context.stage.start, context.now))
         context.out(f"-- Logs begin at {start}, end at {end}. --\n")
-    if not lines and not given.has("q", "quiet"):
+    if not lines and not parsed.has("q", "quiet"):
         context.out("-- No entries --\n")
-    for line in reversed(lines) if given.has("r", "reverse") else lines:
+    for line in reversed(lines) if parsed.has("r", "reverse") else lines:
         context.out(line + "\n")
     return 0
 
 
-def _in_time(context: MachineContext, given: ParsedOptions, lines: list[str]) -> list[str]:
-    """The lines from the period that the options ask for: --since, --until and --boot."""
-    since = _moment(context, given.get("S") or given.get("since"))
-    until = _moment(context, given.get("U") or given.get("until"))
-    if given.has("b", "boot"):
-        if given.get("boot") not in ("", "0"):
+def _filter_by_time(context: MachineContext, parsed: ParsedOptions, lines: list[str]) -> list[str]:
+    """Filter lines by --since, --until and --boot."""
+    since = _parse_time(context, parsed.get("S") or parsed.get("since"))
+    until = _parse_time(context, parsed.get("U") or parsed.get("until"))
+    if parsed.has("b", "boot"):
+        if parsed.get("boot") not in ("", "0"):
             raise Unsupported("journalctl of an earlier boot")
         since = max(since or 0, context.stage.start + context.machine.booted // 1000)
     if since is None and until is None:
@@ -53,25 +53,25 @@ def _in_time(context: MachineContext, given: ParsedOptions, lines: list[str]) ->
     return [line for line, time in zip(lines, times, strict=True) if int(early) <= time <= late]
 
 
-def _moment(context: MachineContext, text: str) -> float | None:
+def _parse_time(context: MachineContext, text: str) -> float | None:
     if not text:
         return None
-    found = parse_timespec(text, context.now, context.stage.timezone)
-    if found is None:
+    timestamp = parse_timespec(text, context.now, context.stage.timezone)
+    if timestamp is None:
         raise CommandUsageError(f"Failed to parse timestamp: {text}")
-    return found
+    return timestamp
 
 
 def filter_unit_lines(context: MachineContext, unit: UnitFile) -> list[str]:
     """The lines of the journal that concern a unit: those of its programs, and systemd's messages about it."""
     stem = unit.name.rpartition(".")[0]
-    programs = {stem, *(each.path.rpartition("/")[2] for each in unit.get_commands("ExecStart"))}
+    programs = {stem, *(exec_start.path.rpartition("/")[2] for exec_start in unit.get_commands("ExecStart"))}
     if stem == "pacemaker":
         programs |= {"attrd", "cib", "crmd", "lrmd", "pengine", "stonith-ng", "stonithd"}
-    return [line for line in split_lines(str(context.machine.journal)) if _concerns(line, unit, programs)]
+    return [line for line in split_lines(str(context.machine.journal)) if _is_about_unit(line, unit, programs)]
 
 
-def _concerns(line: str, unit: UnitFile, programs: set[str]) -> bool:
+def _is_about_unit(line: str, unit: UnitFile, programs: set[str]) -> bool:
     fields = line.split(" ", 5)
     sender = fields[4].rstrip(":").partition("[")[0] if len(fields) > 5 else ""
     if sender == "systemd":

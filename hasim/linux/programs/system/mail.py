@@ -1,4 +1,4 @@
-"""mail: sends a mail, which ends up in a file of the machine, for no mail leaves it."""
+"""The program mail. Messages are delivered to a local spool file."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ SPOOL = "/var/spool/mail"
 @command("mail", "mailx")
 def mail(context: MachineContext, arguments: list[str]) -> int:
     """mail -s SUBJECT ADDRESS...: send standard input; reading mail is `cat /var/spool/mail/ADDRESS`."""
-    given = getopt("mail", arguments, "s:", (), idle="r= S= E n v")
-    if not given.operands:
+    parsed = getopt("mail", arguments, "s:", (), idle="r= S= E n v")
+    if not parsed.operands:
         raise Unsupported("reading mail with mail: look into /var/spool/mail")
-    for address in given.operands:
-        head = f"From root@{context.node}\nTo: {address}\nSubject: {given.get('s')}\n\n"
+    for address in parsed.operands:
+        head = f"From root@{context.node}\nTo: {address}\nSubject: {parsed.get('s')}\n\n"
         machine = context.machine
         folder = (
             machine if machine.files.is_dir(SPOOL) else machine.with_file(f"{SPOOL}/{address}", "", now=context.now)

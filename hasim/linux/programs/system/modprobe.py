@@ -10,14 +10,14 @@ from hasim.linux.programs.machine_context import MachineContext
 @command("modprobe")
 def modprobe(context: MachineContext, arguments: list[str]) -> int:
     """modprobe [-r] MODULE [PARAMETER=VALUE...]"""
-    given = getopt("modprobe", arguments, "r", ("remove",), idle="q quiet f", refused="v verbose a n")
-    if not given.operands:
+    parsed = getopt("modprobe", arguments, "r", ("remove",), idle="q quiet f", refused="v verbose a n")
+    if not parsed.operands:
         raise CommandUsageError("modprobe: ERROR: missing parameters. See -h.")
-    name = given.operands[0].replace("-", "_")
+    name = parsed.operands[0].replace("-", "_")
     if name not in KNOWN:
-        raise CommandUsageError(f"modprobe: FATAL: Module {given.operands[0]} not found.")
+        raise CommandUsageError(f"modprobe: FATAL: Module {parsed.operands[0]} not found.")
     machine = context.machine
-    modules = machine.modules - {name} if given.has("r", "remove") else machine.modules | {name}
+    modules = machine.modules - {name} if parsed.has("r", "remove") else machine.modules | {name}
     context.stage.machines[context.node] = with_modules(machine, modules, context.now)
     return 0
 

@@ -15,15 +15,15 @@ _FAILED = 32
 @command("mount")
 def mount(context: MachineContext, arguments: list[str]) -> int:
     """mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY; without arguments, lists the mounts made since the boot."""
-    given = getopt("mount", arguments, "t:o:r", ("types=", "options=", "bind", "read-only"), idle="v verbose n")
-    if len(given.operands) > 1:
-        return _mount(context, given.operands, given.get("t") or given.get("types"), _options(given.options))
-    if given.operands:
-        return context.fail(f"mount: {given.operands[0]}: can't find in /etc/fstab.", 1)
-    kind = given.get("t") or given.get("types")
-    for one in list_mounts(context.machine):
-        if kind in ("", one.fstype):
-            context.out(f"{one.device} on {one.directory} type {one.fstype} ({one.options})\n")
+    parsed = getopt("mount", arguments, "t:o:r", ("types=", "options=", "bind", "read-only"), idle="v verbose n")
+    if len(parsed.operands) > 1:
+        return _mount(context, parsed.operands, parsed.get("t") or parsed.get("types"), _options(parsed.options))
+    if parsed.operands:
+        return context.fail(f"mount: {parsed.operands[0]}: can't find in /etc/fstab.", 1)
+    kind = parsed.get("t") or parsed.get("types")
+    for entry in list_mounts(context.machine):
+        if kind in ("", entry.fstype):
+            context.out(f"{entry.device} on {entry.directory} type {entry.fstype} ({entry.options})\n")
     return 0
 
 
@@ -48,24 +48,26 @@ def _mount(context: MachineContext, operands: list[str], kind: str, options: str
 @command("umount")
 def umount(context: MachineContext, arguments: list[str]) -> int:
     """umount [-f] [-l] DIRECTORY|DEVICE..."""
-    given = getopt("umount", arguments, "l", ("lazy",), idle="f force")
-    if not given.operands:
+    parsed = getopt("umount", arguments, "l", ("lazy",), idle="f force")
+    if not parsed.operands:
         raise CommandUsageError("umount: bad usage\nTry 'umount --help' for more information.")
-    return max(_unmount(context, name, lazy=given.has("l", "lazy")) for name in given.operands)
+    return max(_unmount(context, name, lazy=parsed.has("l", "lazy")) for name in parsed.operands)
 
 
 def _unmount(context: MachineContext, name: str, *, lazy: bool) -> int:
-    """Remove the newest mount of a device or on a directory; a lazy one takes along what is mounted below it."""
+    """Remove the newest mount of a device or directory. A lazy unmount also removes its submounts."""
     machine = context.machine
     table = reversed(list_mounts(machine))
-    mount = next((one for one in table if one.device == name), None) or find_mount(machine, context.resolve_path(name))
+    mount = next((entry for entry in table if entry.device == name), None) or find_mount(
+        machine, context.resolve_path(name)
+    )
     if mount is None:
-        there = machine.files.exists(context.resolve_path(name))
-        return context.fail(f"umount: {name}: {'not mounted.' if there else 'no mount point specified.'}", _FAILED)
+        exists = machine.files.exists(context.resolve_path(name))
+        return context.fail(f"umount: {name}: {'not mounted.' if exists else 'no mount point specified.'}", _FAILED)
     inside = list_submounts(machine, mount.directory)
     busy = inside or f"{context.cwd}/".startswith(mount.directory + "/") or find_holders(machine, mount.directory)
     if busy and not lazy:
         return context.fail(f"umount: {name}: target is busy.", _FAILED)
-    for one in (*reversed(inside), mount):
-        unmount(context.stage, context.node, one)
+    for entry in (*reversed(inside), mount):
+        unmount(context.stage, context.node, entry)
     return 0

@@ -18,10 +18,10 @@ BRIEF = {"br", "brief"}
 def ip(context: MachineContext, arguments: list[str]) -> int:
     """ip [-4] [-o] [-br] addr|link|route|neigh [show|add|del|set] ..."""
     words = list(arguments)
-    given: set[str] = set()
+    parsed: set[str] = set()
     while words and words[0].startswith("-"):
         option = words.pop(0).lstrip("-")
-        given.add(option)
+        parsed.add(option)
         if option not in ("4", "br", "brief", "o", "c", "color", "s", "d", "family", "f", "inet"):
             raise CommandUsageError(f'Option "-{option}" is unknown, try "ip -help".', 255)
     if not words:
@@ -30,46 +30,50 @@ def ip(context: MachineContext, arguments: list[str]) -> int:
     actions: dict[str, Callable[[MachineContext, list[str], set[str]], int]] = {
         "address": _ip_address, "link": _ip_link, "route": _ip_route, "neighbour": _ip_neigh, "neighbor": _ip_neigh,
     }  # fmt: skip
-    found = next((each for each in actions if each.startswith(name)), None)
-    if found is None:
+    matched = next((candidate for candidate in actions if candidate.startswith(name)), None)
+    if matched is None:
         raise CommandUsageError(f'Object "{name}" is unknown, try "ip help".', 1)
-    return actions[found](context, rest, given)
+    return actions[matched](context, rest, parsed)
 
 
-def _option(words: list[str], name: str) -> str:
+def _pop_option(words: list[str], name: str) -> str:
     """Remove the option ``name`` and its value from the words and return the value; "" if the option was not given."""
     if name not in words:
         return ""
-    place = words.index(name)
-    if place + 1 >= len(words):
+    position = words.index(name)
+    if position + 1 >= len(words):
         raise CommandUsageError('Command line is not complete. Try option "help"', 255)
-    value = words[place + 1]
-    del words[place : place + 2]
+    value = words[position + 1]
+    del words[position : position + 2]
     return value
 
 
-def _device(context: MachineContext, name: str) -> NetworkInterface:
-    found = context.machine.find_interface(name)
-    if found is None:
+def _get_device(context: MachineContext, name: str) -> NetworkInterface:
+    interface = context.machine.find_interface(name)
+    if interface is None:
         raise CommandUsageError(
             f'Device "{name}" does not exist.' if name else 'Not enough information: "dev" argument is required.', 1
         )
-    return found
+    return interface
 
 
-def _ip_address(context: MachineContext, words: list[str], given: set[str]) -> int:
+def _ip_address(context: MachineContext, words: list[str], parsed: set[str]) -> int:
     verb = (
         words.pop(0)
         if words and words[0] in ("show", "list", "s", "l", "ls", "add", "a", "del", "delete", "d", "flush")
         else "show"
     )
-    device = _option(words, "dev")
+    device = _pop_option(words, "dev")
     if verb[0] in "sl":
         device = device or (words[0] if words else "")
-        chosen = [_device(context, device)] if device else list(context.machine.interfaces)
-        for index, each in enumerate(context.machine.interfaces, 1):
-            if each in chosen:
-                context.out(_brief(context, each) if given & BRIEF else _addresses(context, index, each, given))
+        chosen = [_get_device(context, device)] if device else list(context.machine.interfaces)
+        for index, candidate in enumerate(context.machine.interfaces, 1):
+            if candidate in chosen:
+                context.out(
+                    _format_brief(context, candidate)
+                    if parsed & BRIEF
+                    else _format_addresses(context, index, candidate, parsed)
+                )
         return 0
     if verb == "flush":
         raise CommandUsageError("ip: hasim does not model this: ip addr flush", 3)
@@ -77,14 +81,14 @@ def _ip_address(context: MachineContext, words: list[str], given: set[str]) -> i
 
 
 def _change_address(context: MachineContext, verb: str, words: list[str], device: str) -> int:
-    broadcast, label = _option(words, "brd") or _option(words, "broadcast"), _option(words, "label")
+    broadcast, label = _pop_option(words, "brd") or _pop_option(words, "broadcast"), _pop_option(words, "label")
     if not words:
         raise CommandUsageError('Command line is not complete. Try option "help"', 255)
-    interface = _device(context, device)
+    interface = _get_device(context, device)
     address, _, prefix = words[0].partition("/")
     if not is_address(address) or (prefix and not prefix.isdigit()):
         raise CommandUsageError(f'Error: any valid prefix is expected rather than "{words[0]}".', 1)
-    held = next((each for each in interface.addresses if each.ip == address), None)
+    held = next((existing for existing in interface.addresses if existing.ip == address), None)
     if verb[0] == "a":
         if held is not None:
             raise CommandUsageError("RTNETLINK answers: File exists", 2)
@@ -109,7 +113,7 @@ def _set_machine(context: MachineContext, interface: NetworkInterface) -> None:
     context.stage.emit(NetworkChanged(), context.node)
 
 
-def _carrier(context: MachineContext, interface: NetworkInterface) -> bool:
+def _has_carrier(context: MachineContext, interface: NetworkInterface) -> bool:
     return interface.name == "lo" or context.node not in context.stage.network.unplugged
 
 
@@ -118,27 +122,27 @@ def _flags(context: MachineContext, interface: NetworkInterface) -> tuple[str, s
         return ("LOOPBACK,UP,LOWER_UP", "UNKNOWN")
     if not interface.up:
         return ("BROADCAST,MULTICAST", "DOWN")
-    if not _carrier(context, interface):
+    if not _has_carrier(context, interface):
         return ("NO-CARRIER,BROADCAST,MULTICAST,UP", "DOWN")
     return ("BROADCAST,MULTICAST,UP,LOWER_UP", "UP")
 
 
-def _addresses(context: MachineContext, index: int, interface: NetworkInterface, given: set[str]) -> str:
+def _format_addresses(context: MachineContext, index: int, interface: NetworkInterface, parsed: set[str]) -> str:
     """The output of ``ip address`` for an interface.
 
     With ``-4`` the line with the hardware address is left out; with ``-o`` each address is on one line with the
     interface's name.
     """
-    lines = _shown(context, index, interface, addresses=True).splitlines()
-    if "o" in given:
+    lines = _format_interface(context, index, interface, addresses=True).splitlines()
+    if "o" in parsed:
         pairs = zip(lines[2::2], lines[3::2], strict=True)
         return "".join(f"{index}: {interface.name}{first}\\{second}\n" for first, second in pairs)
-    if given & {"4", "inet"}:
+    if parsed & {"4", "inet"}:
         del lines[1]
     return "".join(line + "\n" for line in lines)
 
 
-def _shown(context: MachineContext, index: int, interface: NetworkInterface, *, addresses: bool) -> str:
+def _format_interface(context: MachineContext, index: int, interface: NetworkInterface, *, addresses: bool) -> str:
     flags, state = _flags(context, interface)
     loop = interface.name == "lo"
     queue = "mtu 65536 qdisc noqueue" if loop else "mtu 1500 qdisc pfifo_fast"
@@ -146,64 +150,67 @@ def _shown(context: MachineContext, index: int, interface: NetworkInterface, *, 
     lines = [f"{index}: {interface.name}: <{flags}> {queue} state {state}{mode} group default qlen 1000"]
     kind, hardware = ("loopback", "00:00:00:00:00:00") if loop else ("ether", "ff:ff:ff:ff:ff:ff")
     lines.append(f"    link/{kind} {interface.mac} brd {hardware}")
-    for place, each in enumerate(interface.addresses if addresses else ()):
-        broadcast = f" brd {each.broadcast}" if each.broadcast else ""
-        secondary = " secondary" if place and _same_network(each, interface.addresses[0]) else ""
+    for position, address in enumerate(interface.addresses if addresses else ()):
+        broadcast = f" brd {address.broadcast}" if address.broadcast else ""
+        secondary = " secondary" if position and _is_same_network(address, interface.addresses[0]) else ""
         scope = "host" if loop else "global"
         lines.append(
-            f"    inet {each.ip}/{each.prefix}{broadcast} scope {scope}{secondary} {each.label or interface.name}"
+            f"    inet {address.ip}/{address.prefix}{broadcast} scope {scope}{secondary} "
+            f"{address.label or interface.name}"
         )
         lines.append("       valid_lft forever preferred_lft forever")
     return "".join(line + "\n" for line in lines)
 
 
-def _same_network(one: InterfaceAddress, other: InterfaceAddress) -> bool:
+def _is_same_network(one: InterfaceAddress, other: InterfaceAddress) -> bool:
     return one.prefix == other.prefix and _broadcast(one.ip, one.prefix) == _broadcast(other.ip, other.prefix)
 
 
-def _brief(context: MachineContext, interface: NetworkInterface) -> str:
+def _format_brief(context: MachineContext, interface: NetworkInterface) -> str:
     state = _flags(context, interface)[1]
-    addresses = " ".join(f"{each.ip}/{each.prefix}" for each in interface.addresses)
+    addresses = " ".join(f"{address.ip}/{address.prefix}" for address in interface.addresses)
     return f"{interface.name:<16} {state:<14} {addresses} \n"
 
 
-def _ip_link(context: MachineContext, words: list[str], given: set[str]) -> int:
+def _ip_link(context: MachineContext, words: list[str], parsed: set[str]) -> int:
     verb = words.pop(0) if words and words[0] in ("show", "list", "ls", "set") else "show"
-    device = _option(words, "dev") or (words.pop(0) if words else "")
+    device = _pop_option(words, "dev") or (words.pop(0) if words else "")
     if verb != "set":
-        chosen = [_device(context, device)] if device else list(context.machine.interfaces)
-        for index, each in enumerate(context.machine.interfaces, 1):
-            if each in chosen:
-                shown = _shown(context, index, each, addresses=False)
-                context.out(shown.replace("\n    ", "\\    ") if "o" in given else shown)
+        chosen = [_get_device(context, device)] if device else list(context.machine.interfaces)
+        for index, candidate in enumerate(context.machine.interfaces, 1):
+            if candidate in chosen:
+                shown = _format_interface(context, index, candidate, addresses=False)
+                context.out(shown.replace("\n    ", "\\    ") if "o" in parsed else shown)
         return 0
-    interface = _device(context, device)
+    interface = _get_device(context, device)
     if words not in (["up"], ["down"]):
         raise CommandUsageError(f"ip: hasim does not model this: ip link set {' '.join(words)}", 3)
     _set_machine(context, replace(interface, up=words == ["up"]))
     return 0
 
 
-def _ip_route(context: MachineContext, words: list[str], given: set[str]) -> int:
+def _ip_route(context: MachineContext, words: list[str], parsed: set[str]) -> int:
     if words and words[0] not in ("show", "list", "ls"):
         raise CommandUsageError(f"ip: hasim does not model this: ip route {words[0]}", 3)
-    for each in context.machine.interfaces:
-        if each.name == "lo" or not each.up or not each.addresses:
+    for interface in context.machine.interfaces:
+        if interface.name == "lo" or not interface.up or not interface.addresses:
             continue
-        own = each.addresses[0]
+        primary = interface.addresses[0]
         if context.machine.gateway:
-            context.out(f"default via {context.machine.gateway} dev {each.name} proto static metric 100 \n")
+            context.out(f"default via {context.machine.gateway} dev {interface.name} proto static metric 100 \n")
         value = (
-            int.from_bytes(bytes(int(part) for part in own.ip.split(".")), "big")
-            >> (32 - own.prefix)
-            << (32 - own.prefix)
+            int.from_bytes(bytes(int(part) for part in primary.ip.split(".")), "big")
+            >> (32 - primary.prefix)
+            << (32 - primary.prefix)
         )
         network = ".".join(str(byte) for byte in value.to_bytes(4, "big"))
-        context.out(f"{network}/{own.prefix} dev {each.name} proto kernel scope link src {own.ip} metric 100 \n")
+        context.out(
+            f"{network}/{primary.prefix} dev {interface.name} proto kernel scope link src {primary.ip} metric 100 \n"
+        )
     return 0
 
 
-def _ip_neigh(context: MachineContext, words: list[str], given: set[str]) -> int:
+def _ip_neigh(context: MachineContext, words: list[str], parsed: set[str]) -> int:
     if words and words[0] not in ("show", "list", "ls"):
         raise CommandUsageError(f"ip: hasim does not model this: ip neigh {words[0]}", 3)
     network = context.stage.network

@@ -25,7 +25,7 @@ _OBJECTS = ("connection", "device")
 def nmcli(context: MachineContext, arguments: list[str]) -> int:
     """nmcli connection [show|up|down NAME] | device [status|connect|disconnect INTERFACE]"""
     words = list(arguments)
-    whole = next((each for each in _OBJECTS if words and each.startswith(words[0])), "")
+    whole = next((candidate for candidate in _OBJECTS if words and candidate.startswith(words[0])), "")
     if not whole:
         raise Unsupported(" ".join(["nmcli", *words]))
     if not context.machine.processes.find_by_name("NetworkManager"):
@@ -50,12 +50,15 @@ def _uuid(interface: NetworkInterface) -> str:
     return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
 
 
-def _ethernet(context: MachineContext) -> list[NetworkInterface]:
-    return [each for each in context.machine.interfaces if each.name != "lo"]
+def _list_ethernet_interfaces(context: MachineContext) -> list[NetworkInterface]:
+    return [interface for interface in context.machine.interfaces if interface.name != "lo"]
 
 
 def _find(context: MachineContext, name: str) -> NetworkInterface | None:
-    return next((each for each in _ethernet(context) if name in (each.name, _uuid(each))), None)
+    return next(
+        (interface for interface in _list_ethernet_interfaces(context) if name in (interface.name, _uuid(interface))),
+        None,
+    )
 
 
 def _set(context: MachineContext, interface: NetworkInterface) -> None:
@@ -91,25 +94,25 @@ def _down(context: MachineContext, name: str) -> int:
     return 0
 
 
-def _device(context: MachineContext, name: str) -> NetworkInterface:
-    interface = next((each for each in _ethernet(context) if each.name == name), None)
+def _get_device(context: MachineContext, name: str) -> NetworkInterface:
+    interface = next((candidate for candidate in _list_ethernet_interfaces(context) if candidate.name == name), None)
     if interface is None:
         raise CommandUsageError(f"Error: Device '{name}' not found.", NOT_FOUND)
     return interface
 
 
 def _connect(context: MachineContext, name: str) -> int:
-    interface = _device(context, name)
+    interface = _get_device(context, name)
     _activate(context, interface)
     context.out(f"Device '{name}' successfully activated with '{_uuid(interface)}'.\n")
     return 0
 
 
 def _disconnect(context: MachineContext, name: str) -> int:
-    interface = _device(context, name)
+    interface = _get_device(context, name)
     if not interface.active:
-        place = f"{_PATH}/Devices/{context.machine.interfaces.index(interface) + 1}"
-        text = f"Error: Device '{name}' ({place}) disconnecting failed: This device is not active"
+        object_path = f"{_PATH}/Devices/{context.machine.interfaces.index(interface) + 1}"
+        text = f"Error: Device '{name}' ({object_path}) disconnecting failed: This device is not active"
         raise CommandUsageError(text, NOT_DISCONNECTED)
     _set(context, interface.deactivate())
     context.out(f"Device '{name}' successfully disconnected.\n")
@@ -124,16 +127,19 @@ def _print(context: MachineContext, rows: list[tuple[str, ...]]) -> int:
 
 
 def _list_connections(context: MachineContext) -> int:
-    rows = [(each.name, _uuid(each), "ethernet", each.name if each.active else "--") for each in _ethernet(context)]
+    rows = [
+        (interface.name, _uuid(interface), "ethernet", interface.name if interface.active else "--")
+        for interface in _list_ethernet_interfaces(context)
+    ]
     return _print(context, [("NAME", "UUID", "TYPE", "DEVICE"), *rows])
 
 
 def _list_devices(context: MachineContext) -> int:
     unplugged = context.node in context.stage.network.unplugged
     rows = []
-    for each in _ethernet(context):
-        state = "unavailable" if unplugged or not each.up else "connected" if each.active else "disconnected"
-        rows.append((each.name, "ethernet", state, each.name if state == "connected" else "--"))
+    for interface in _list_ethernet_interfaces(context):
+        state = "unavailable" if unplugged or not interface.up else "connected" if interface.active else "disconnected"
+        rows.append((interface.name, "ethernet", state, interface.name if state == "connected" else "--"))
     return _print(context, [("DEVICE", "TYPE", "STATE", "CONNECTION"), *rows, ("lo", "loopback", "unmanaged", "--")])
 
 

@@ -1,4 +1,4 @@
-"""PostgreSQL's programs: making a database, copying it for a standby, looking at its state, a few queries."""
+"""PostgreSQL programs: initdb, pg_basebackup, pg_ctl, pg_controldata and a minimal psql."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ _CONF = "# listen_addresses = 'localhost'\n# wal_level = replica\n"
 _HBA = "local   all             all                                     peer\n"
 
 
-def _data(context: MachineContext, given: str) -> str:
+def _find_data_directory(context: MachineContext, parsed: str) -> str:
     """The data directory: the option, $PGDATA, or the first in the home directory that has one."""
-    if given or context.environment.get("PGDATA"):
-        return normalize_path(given or context.environment["PGDATA"], context.cwd)
+    if parsed or context.environment.get("PGDATA"):
+        return normalize_path(parsed or context.environment["PGDATA"], context.cwd)
     versions = context.tree.listdir(HOME) if context.tree.is_dir(HOME) else []
-    found = (f"{HOME}/{name}/data" for name in versions if name.isdecimal())
-    return next(found, f"{HOME}/data")
+    candidates = (f"{HOME}/{name}/data" for name in versions if name.isdecimal())
+    return next(candidates, f"{HOME}/data")
 
 
 def _create(context: MachineContext, data: str) -> bool:
-    """Make a new database; False if the directory has one already."""
+    """Initialize a data directory. Returns False if it is already initialized."""
     if context.tree.is_dir(data) and context.tree.listdir(data):
         return False
     for name, text in (("PG_VERSION", "13\n"), ("postgresql.conf", _CONF), ("pg_hba.conf", _HBA)):
@@ -42,7 +42,7 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
     """postgresql-setup --initdb: make a database in the directory of the service."""
     if not {"initdb", "--initdb"} & set(arguments):
         raise Unsupported(f"postgresql-setup {' '.join(arguments)}".strip())
-    data = _data(context, "")
+    data = _find_data_directory(context, "")
     if not _create(context, data):
         return context.fail(f"ERROR: Data directory {data} is not empty!")
     context.out(f" * Initializing database in '{data}'\n * Initialized\n")
@@ -52,8 +52,8 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
 @command("initdb")
 def initdb(context: MachineContext, arguments: list[str]) -> int:
     """initdb [-D DIRECTORY]: make a database."""
-    given = getopt("initdb", arguments, "D:", ("pgdata=",), idle="E= k data-checksums encoding= locale= U= A=")
-    data = _data(context, given.get("D") or given.get("pgdata"))
+    parsed = getopt("initdb", arguments, "D:", ("pgdata=",), idle="E= k data-checksums encoding= locale= U= A=")
+    data = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata"))
     if not _create(context, data):
         return context.fail(f'initdb: error: directory "{data}" exists but is not empty')
     context.out(f"Success. You can now start the database server using:\n\n    pg_ctl -D {data} -l logfile start\n\n")
@@ -63,8 +63,11 @@ def initdb(context: MachineContext, arguments: list[str]) -> int:
 @command("pg_basebackup")
 def basebackup(context: MachineContext, arguments: list[str]) -> int:
     """pg_basebackup -h HOST -D DIRECTORY [-R]: copy a running primary's database, for a standby."""
-    given = getopt("pg_basebackup", arguments, "h:D:R", ("pgdata=", "host="), idle="U= X= P c= p= w v W C S= progress")
-    host, data = given.get("h") or given.get("host"), _data(context, given.get("D") or given.get("pgdata"))
+    parsed = getopt("pg_basebackup", arguments, "h:D:R", ("pgdata=", "host="), idle="U= X= P c= p= w v W C S= progress")
+    host, data = (
+        parsed.get("h") or parsed.get("host"),
+        _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")),
+    )
     address = resolve(context.stage, context.node, host) if host else None
     source = find_machine(context.stage, context.node, address) if address else ""
     if not source or not postgres.get_role(context.stage.machines[source], data):
@@ -77,10 +80,10 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
     for path in files.list_tree(files.resolve(data)):
         if files.is_file(path):
             context.stage.machines[context.node] = context.machine.with_file(path, files.read(path), now=context.now)
-    more = {postgres.LABEL: "START WAL LOCATION\n"}
-    if "R" in given:
-        more |= {postgres.SIGNAL: "", "postgresql.auto.conf": f"primary_conninfo = 'host={host}'\n"}
-    for name, text in more.items():
+    extra_files = {postgres.LABEL: "START WAL LOCATION\n"}
+    if "R" in parsed:
+        extra_files |= {postgres.SIGNAL: "", "postgresql.auto.conf": f"primary_conninfo = 'host={host}'\n"}
+    for name, text in extra_files.items():
         context.stage.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
     return 0
 
@@ -88,8 +91,8 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
 @command("pg_ctl")
 def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
     """pg_ctl start|stop|status|promote [-D DIRECTORY]"""
-    given = getopt("pg_ctl", arguments, "D:", ("pgdata=",), idle="w W l= m= t= o= s mode= timeout=")
-    data, verb = _data(context, given.get("D") or given.get("pgdata")), (given.operands or [""])[0]
+    parsed = getopt("pg_ctl", arguments, "D:", ("pgdata=",), idle="w W l= m= t= o= s mode= timeout=")
+    data, verb = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")), (parsed.operands or [""])[0]
     running = postgres.find_server(context.machine, data)
     if verb == "start" and running is None:
         spawn(context.stage, context.node, "postgres", f"/usr/bin/postgres -D {data}", user="postgres")
@@ -113,9 +116,9 @@ def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
 @command("pg_controldata")
 def controldata(context: MachineContext, arguments: list[str]) -> int:
     """pg_controldata [-D] DIRECTORY: the state in which a data directory was left."""
-    given = getopt("pg_controldata", arguments, "D:", ("pgdata=",))
+    parsed = getopt("pg_controldata", arguments, "D:", ("pgdata=",))
     state, history = postgres.read_control(
-        context.machine, _data(context, given.get("D") or "".join(given.operands[:1]))
+        context.machine, _find_data_directory(context, parsed.get("D") or "".join(parsed.operands[:1]))
     )
     if not state:
         return context.fail('pg_controldata: fatal: could not open file "global/pg_control": No such file or directory')
@@ -125,37 +128,37 @@ def controldata(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _recovery(context: MachineContext, data: str) -> list[str]:
+def _query_recovery(context: MachineContext, data: str) -> list[str]:
     return ["t" if postgres.get_role(context.machine, data) == postgres.STANDBY else "f"]
 
 
-def _standbys(context: MachineContext, data: str) -> list[str]:
+def _query_standbys(context: MachineContext, data: str) -> list[str]:
     nodes = (node for node, machine in context.stage.machines.items() if machine.on and node != context.node)
     return [node for node in nodes if postgres.follow(context.stage, node, data) == context.node]
 
 
 _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
-    r"select\s+pg_is_in_recovery\s*\(\s*\)": ("pg_is_in_recovery", _recovery),
-    r"select\s+application_name\s+from\s+pg_stat_replication": ("application_name", _standbys),
+    r"select\s+pg_is_in_recovery\s*\(\s*\)": ("pg_is_in_recovery", _query_recovery),
+    r"select\s+application_name\s+from\s+pg_stat_replication": ("application_name", _query_standbys),
 }
 
 
 @command("psql")
 def psql(context: MachineContext, arguments: list[str]) -> int:
     """psql -c QUERY: whether the server is a standby (pg_is_in_recovery()), and who streams from it; no other query."""
-    given = getopt("psql", arguments, "c:At", ("command=",), idle="U= d= h= p= X q w")
-    text = (given.get("c") or given.get("command")).strip().rstrip(";")
-    found = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
-    if found is None:
+    parsed = getopt("psql", arguments, "c:At", ("command=",), idle="U= d= h= p= X q w")
+    text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
+    handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
+    if handler is None:
         raise Unsupported(f"the SQL of psql: {text or 'an interactive session'}")
-    data = _data(context, "")
+    data = _find_data_directory(context, "")
     if postgres.find_server(context.machine, data) is None:
         return context.fail("psql: error: connection to server on socket failed: No such file or directory")
-    rows = found[1](context, data)
-    if "t" in given:
+    rows = handler[1](context, data)
+    if "t" in parsed:
         context.out("".join(f"{row}\n" for row in rows))
         return 0
-    width = max(len(found[0]), *map(len, rows), 0)
-    context.out(f" {found[0]:^{width}} \n{'-' * (width + 2)}\n" + "".join(f" {row}\n" for row in rows))
+    width = max(len(handler[0]), *map(len, rows), 0)
+    context.out(f" {handler[0]:^{width}} \n{'-' * (width + 2)}\n" + "".join(f" {row}\n" for row in rows))
     context.out(f"({len(rows)} row{'' if len(rows) == 1 else 's'})\n\n")
     return 0

@@ -14,7 +14,7 @@ from hasim.linux.time_formats import to_local_time
 _NAMES = {number: name for name, number in SIGNALS.items()}
 
 
-def _processes(context: MachineContext) -> list[Process]:
+def _list_processes(context: MachineContext) -> list[Process]:
     return sorted(context.machine.processes.by_pid.values(), key=lambda process: process.pid)
 
 
@@ -37,8 +37,8 @@ def ps(context: MachineContext, arguments: list[str]) -> int:
 
     Without options it lists nothing, since the processes of the shell itself are not simulated.
     """
-    letters, columns, names, pids = _ps_options(arguments)
-    chosen = _processes(context)
+    letters, columns, names, pids = _parse_ps_options(arguments)
+    chosen = _list_processes(context)
     if names:
         chosen = [process for process in chosen if process.name in names]
     elif pids:
@@ -46,11 +46,11 @@ def ps(context: MachineContext, arguments: list[str]) -> int:
     elif not set(letters) & set("aexA"):
         chosen = []
     if columns:
-        _custom(context, chosen, columns)
+        _print_custom_format(context, chosen, columns)
     elif "u" in letters:
-        _wide(context, chosen)
+        _print_user_format(context, chosen)
     elif "f" in letters:
-        _full(context, chosen)
+        _print_full_format(context, chosen)
     else:
         context.out("  PID TTY          TIME CMD\n")
         for process in chosen:
@@ -58,7 +58,7 @@ def ps(context: MachineContext, arguments: list[str]) -> int:
     return 0 if chosen or not (names or pids) else 1
 
 
-def _ps_options(arguments: Sequence[str]) -> tuple[str, list[str], list[str], list[str]]:
+def _parse_ps_options(arguments: Sequence[str]) -> tuple[str, list[str], list[str], list[str]]:
     letters = ""
     columns: list[str] = []
     names: list[str] = []
@@ -85,49 +85,52 @@ def _state(process: Process) -> str:
     return "T" if process.stopped else "Ss" if process.parent == 1 else "S"
 
 
-def _clock(context: MachineContext, process: Process) -> str:
+def _format_start_time(context: MachineContext, process: Process) -> str:
     moment = to_local_time(context.stage.start + process.started / 1000, context.stage.timezone)
     return f"{moment:%H:%M}"
 
 
-def _wide(context: MachineContext, chosen: list[Process]) -> None:
+def _print_user_format(context: MachineContext, chosen: list[Process]) -> None:
     context.out("USER       PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND\n")
     for process in chosen:
-        head = f"{_user(process):<8} {process.pid:5d}  0.0  0.3 {120000 + process.pid * 4:6d} {6000:5d} ?        "
-        context.out(f"{head}{_state(process):<4} {_clock(context, process)}   0:00 {process.command}\n")
+        head = (
+            f"{_format_user(process):<8} {process.pid:5d}  0.0  0.3 {120000 + process.pid * 4:6d} {6000:5d} ?        "
+        )
+        context.out(f"{head}{_state(process):<4} {_format_start_time(context, process)}   0:00 {process.command}\n")
 
 
-def _full(context: MachineContext, chosen: list[Process]) -> None:
+def _print_full_format(context: MachineContext, chosen: list[Process]) -> None:
     context.out("UID        PID  PPID  C STIME TTY          TIME CMD\n")
     for process in chosen:
-        head = f"{_user(process):<8} {process.pid:5d} {process.parent:5d}  0 {_clock(context, process)} ?"
+        started = _format_start_time(context, process)
+        head = f"{_format_user(process):<8} {process.pid:5d} {process.parent:5d}  0 {started} ?"
         context.out(f"{head}        00:00:00 {process.command}\n")
 
 
-def _user(process: Process) -> str:
+def _format_user(process: Process) -> str:
     """The name of a process's user as ps shows it: a name of more than eight characters is cut and ends in ``+``."""
     return process.user if len(process.user) <= 8 else process.user[:7] + "+"
 
 
-def _custom(context: MachineContext, chosen: list[Process], columns: list[str]) -> None:
-    names = [each.partition("=")[0] for each in columns]
+def _print_custom_format(context: MachineContext, chosen: list[Process], columns: list[str]) -> None:
+    names = [column.partition("=")[0] for column in columns]
     unknown = [name for name in names if name not in _HEADINGS]
     if unknown:
         raise CommandUsageError(f'error: unknown user-defined format specifier "{unknown[0]}"')
-    titles = [each.partition("=")[2] if "=" in each else _HEADINGS[each] for each in columns]
+    titles = [column.partition("=")[2] if "=" in column else _HEADINGS[column] for column in columns]
     if any(titles):
         context.out(" ".join(titles) + "\n")
     for process in chosen:
-        context.out(" ".join(_cell(context, process, name) for name in names).rstrip() + "\n")
+        context.out(" ".join(_format_cell(context, process, name) for name in names).rstrip() + "\n")
 
 
-def _cell(context: MachineContext, process: Process, name: str) -> str:
+def _format_cell(context: MachineContext, process: Process, name: str) -> str:
     seconds = (context.stage.time - process.started) // 1000
     elapsed = f"{seconds // 60 % 60:02d}:{seconds % 60:02d}"
     if seconds >= 3600:
         elapsed = f"{seconds // 3600:02d}:{elapsed}"
     values = {
-        "pid": f"{process.pid:5d}", "ppid": f"{process.parent:5d}", "user": f"{_user(process):<8}",
+        "pid": f"{process.pid:5d}", "ppid": f"{process.parent:5d}", "user": f"{_format_user(process):<8}",
         "comm": f"{_comm(process):<15}",
         "args": process.command, "cmd": process.command, "etime": f"{elapsed:>11}", "etimes": f"{seconds:7d}",
         "stat": f"{_state(process):<4}", "tty": "?       ", "time": "00:00:00",
@@ -142,80 +145,82 @@ def _cell(context: MachineContext, process: Process, name: str) -> str:
 @command("pidof")
 def pidof(context: MachineContext, arguments: list[str]) -> int:
     """pidof [-s] NAME...; lists the newest process first."""
-    given = getopt("pidof", arguments, "so:", idle="x c")
-    names = {each.rpartition("/")[2] for each in given.operands}
-    found = [str(process.pid) for process in reversed(_processes(context)) if process.name in names]
-    omitted = {pid for value in given.get_all("o") for pid in value.split(",")}
-    found = [pid for pid in found if pid not in omitted]
-    if found:
-        context.out(" ".join(found[:1] if "s" in given else found) + "\n")
-    return int(not found)
+    parsed = getopt("pidof", arguments, "so:", idle="x c")
+    names = {operand.rpartition("/")[2] for operand in parsed.operands}
+    pids = [str(process.pid) for process in reversed(_list_processes(context)) if process.name in names]
+    omitted = {pid for value in parsed.get_all("o") for pid in value.split(",")}
+    pids = [pid for pid in pids if pid not in omitted]
+    if pids:
+        context.out(" ".join(pids[:1] if "s" in parsed else pids) + "\n")
+    return int(not pids)
 
 
-def _matching(context: MachineContext, name: str, given: ParsedOptions) -> list[Process]:
-    if not given.operands and not given.has("u", "P"):
+def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) -> list[Process]:
+    if not parsed.operands and not parsed.has("u", "P"):
         raise CommandUsageError(f"{name}: no matching criteria specified\nTry `{name} --help' for more information.", 2)
     try:
-        pattern = re.compile(given.operands[0] if given.operands else "")
+        pattern = re.compile(parsed.operands[0] if parsed.operands else "")
     except re.error:
         raise CommandUsageError(f"{name}: invalid regular expression", 2) from None
-    wanted = given.operands[0] if given.operands else ""
-    if len(wanted) > _COMM and not given.has("f", "full") and not context.dialect.has_centos_7_programs:
+    pattern_text = parsed.operands[0] if parsed.operands else ""
+    if len(pattern_text) > _COMM and not parsed.has("f", "full") and not context.dialect.has_centos_7_programs:
         context.err(
             f"{name}: pattern that searches for process name longer than {_COMM} characters will result in zero"
         )
         context.err(f" matches\nTry `{name} -f' option to match against the complete command line.\n")
-    found = []
-    for process in _processes(context):
-        text = process.command if given.has("f", "full") else _comm(process)
-        hit = pattern.fullmatch(text) if given.has("x", "exact") else pattern.search(text)
-        if bool(hit) == given.has("v") or (given.get("u") and process.user not in given.get("u").split(",")):
+    matches = []
+    for process in _list_processes(context):
+        text = process.command if parsed.has("f", "full") else _comm(process)
+        hit = pattern.fullmatch(text) if parsed.has("x", "exact") else pattern.search(text)
+        if bool(hit) == parsed.has("v") or (parsed.get("u") and process.user not in parsed.get("u").split(",")):
             continue
-        if given.get("P") and str(process.parent) not in given.get("P").split(","):
+        if parsed.get("P") and str(process.parent) not in parsed.get("P").split(","):
             continue
-        found.append(process)
-    if "n" in given:
-        return found[-1:]
-    return found[:1] if "o" in given else found
+        matches.append(process)
+    if "n" in parsed:
+        return matches[-1:]
+    return matches[:1] if "o" in parsed else matches
 
 
 @command("pgrep")
 def pgrep(context: MachineContext, arguments: list[str]) -> int:
     """pgrep [-flaxcvno] [-u USER] [-P PID] PATTERN"""
-    given = getopt("pgrep", arguments, "flaxcvnou:P:d:", ("full", "exact"), status=2)
-    found = _matching(context, "pgrep", given)
-    if "c" in given:
-        context.out(f"{len(found)}\n")
-        return int(not found)
+    parsed = getopt("pgrep", arguments, "flaxcvnou:P:d:", ("full", "exact"), status=2)
+    matches = _find_matching(context, "pgrep", parsed)
+    if "c" in parsed:
+        context.out(f"{len(matches)}\n")
+        return int(not matches)
     lines = []
-    for process in found:
-        text = f" {process.command}" if "a" in given else f" {_comm(process)}" if "l" in given else ""
+    for process in matches:
+        text = f" {process.command}" if "a" in parsed else f" {_comm(process)}" if "l" in parsed else ""
         lines.append(f"{process.pid}{text}")
     if lines:
-        context.out((given.get("d") or "\n").join(lines) + "\n")
-    return int(not found)
+        context.out((parsed.get("d") or "\n").join(lines) + "\n")
+    return int(not matches)
 
 
-def _signal_option(arguments: Sequence[str]) -> tuple[list[str], int | None]:
-    """The arguments without options like ``-9``, ``-KILL`` or ``-s KILL``, and the signal (None: an unknown one)."""
+def _extract_signal(arguments: Sequence[str]) -> tuple[list[str], int | None]:
+    """Extract a signal option such as ``-9`` or ``-s KILL``. Returns the other arguments and the signal, or None if
+    unknown.
+    """
     words, signal, rest = list(arguments), TERM, []
     while words:
         word = words.pop(0)
         if word in ("-s", "-n", "--signal") and words:
-            found = parse_signal(words.pop(0))
+            signum = parse_signal(words.pop(0))
         elif re.fullmatch(r"-(\d+|(SIG)?[A-Z][A-Z0-9]+)", word):
-            found = parse_signal(word[1:])
+            signum = parse_signal(word[1:])
         else:
             rest.append(word)
             continue
-        if found is None:
+        if signum is None:
             return rest, None
-        signal = found
+        signal = signum
     return rest, signal
 
 
 def parse_signal(text: str) -> int | None:
-    """The number of a signal such as ``9``, ``KILL`` or ``SIGKILL``; None for an unknown one."""
+    """Parse a signal such as ``9``, ``KILL`` or ``SIGKILL``, or return None."""
     if text.isdigit():
         return int(text) if int(text) in _NAMES or text == "0" else None
     return SIGNALS.get(text.upper().removeprefix("SIG"))
@@ -224,37 +229,37 @@ def parse_signal(text: str) -> int | None:
 @command("pkill")
 def pkill(context: MachineContext, arguments: list[str]) -> int:
     """pkill [-SIGNAL] [-fxno] [-u USER] PATTERN"""
-    rest, signal = _signal_option(arguments)
-    given = getopt("pkill", rest, "fxvnou:P:e", ("full", "exact"), status=2)
+    rest, signal = _extract_signal(arguments)
+    parsed = getopt("pkill", rest, "fxvnou:P:e", ("full", "exact"), status=2)
     if signal is None:
         raise CommandUsageError("pkill: unknown signal", 2)
-    found = _matching(context, "pkill", given)
-    for process in found:
+    matches = _find_matching(context, "pkill", parsed)
+    for process in matches:
         _deliver(context, process.pid, signal)
-        if "e" in given:
+        if "e" in parsed:
             context.out(f"{process.name} killed (pid {process.pid})\n")
-    return int(not found)
+    return int(not matches)
 
 
 @command("killall")
 def killall(context: MachineContext, arguments: list[str]) -> int:
     """killall [-SIGNAL] [-q] NAME..."""
-    rest, signal = _signal_option(arguments)
-    given = getopt("killall", rest, "qvw", idle="e")
+    rest, signal = _extract_signal(arguments)
+    parsed = getopt("killall", rest, "qvw", idle="e")
     status = 0
-    for name in given.operands:
-        found = [process for process in _processes(context) if process.name == name]
-        for process in found:
+    for name in parsed.operands:
+        matches = [process for process in _list_processes(context) if process.name == name]
+        for process in matches:
             number = TERM if signal is None else signal
             _deliver(context, process.pid, number)
-            if "v" in given:
+            if "v" in parsed:
                 context.err(f"Killed {name}({process.pid}) with signal {number}\n")
-        if "w" in given:
-            pids = [process.pid for process in found]
+        if "w" in parsed:
+            pids = [process.pid for process in matches]
             context.wait_until(lambda pids=pids: not any(map(context.machine.find_process, pids)), _PATIENCE)  # type: ignore[misc]
-        if not found:
+        if not matches:
             status = 1
-            if "q" not in given:
+            if "q" not in parsed:
                 context.err(f"{name}: no process found\n")
     return status
 
@@ -280,11 +285,11 @@ def kill(context: MachineContext, arguments: list[str]) -> int:
     """kill [-SIGNAL] PID...; ``-l`` lists the signals."""
     if arguments[:1] == ["-l"]:
         return _list_signals(context, arguments[1:])
-    rest, signal = _signal_option(arguments)
+    rest, signal = _extract_signal(arguments)
     if signal is None:
-        wrong = next(each for each in arguments if each.startswith("-"))
+        wrong = next(argument for argument in arguments if argument.startswith("-"))
         raise CommandUsageError(f"-bash: kill: {wrong.lstrip('-')}: invalid signal specification")
-    pids = [each for each in rest if each != "--"]
+    pids = [argument for argument in rest if argument != "--"]
     if not pids:
         raise CommandUsageError(_KILL_USAGE, 2)
     status = 0

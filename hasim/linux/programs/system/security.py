@@ -63,24 +63,24 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
         "get-default-zone",
         "query-service=",
     )
-    given = getopt("firewall-cmd", arguments, "", long, refused="q quiet zone=", status=2)
+    parsed = getopt("firewall-cmd", arguments, "", long, refused="q quiet zone=", status=2)
     running = context.machine.is_active("firewalld.service")
-    if "state" in given:
+    if "state" in parsed:
         (context.out if running else context.err)("running\n" if running else "not running\n")
         return 0 if running else 252
     if not running:
         context.err("FirewallD is not running\n")
         return 252
-    if "reload" in given:
+    if "reload" in parsed:
         _set_open(context, read_permanent_rules(context.tree))
-    elif "runtime-to-permanent" in given:
-        _remember(context, context.machine.opened)
-    elif "get-default-zone" in given:
+    elif "runtime-to-permanent" in parsed:
+        _save_permanent(context, context.machine.opened)
+    elif "get-default-zone" in parsed:
         context.out("public\n")
         return 0
-    elif given.has("list-all", "list-services", "list-ports", "query-service"):
-        return _list(context, given)
-    elif not _change(context, given):
+    elif parsed.has("list-all", "list-services", "list-ports", "query-service"):
+        return _list(context, parsed)
+    elif not _change(context, parsed):
         raise CommandUsageError("usage: see firewall-cmd man page\nNo option specified.", 2)
     context.out("success\n")
     return 0
@@ -91,35 +91,35 @@ def _set_open(context: MachineContext, opened: frozenset[str]) -> None:
     context.stage.emit(NetworkChanged(), context.node)
 
 
-def _remember(context: MachineContext, opened: frozenset[str]) -> None:
+def _save_permanent(context: MachineContext, opened: frozenset[str]) -> None:
     machine = context.machine.with_file(ZONE, format_zone_file(opened), now=context.now)
     context.stage.machines[context.node] = machine
 
 
-def _change(context: MachineContext, given: ParsedOptions) -> bool:
-    added = {*given.get_all("add-service"), *given.get_all("add-port")}
-    removed = {*given.get_all("remove-service"), *given.get_all("remove-port")}
-    for name in (*given.get_all("add-service"), *given.get_all("remove-service")):
+def _change(context: MachineContext, parsed: ParsedOptions) -> bool:
+    added = {*parsed.get_all("add-service"), *parsed.get_all("add-port")}
+    removed = {*parsed.get_all("remove-service"), *parsed.get_all("remove-port")}
+    for name in (*parsed.get_all("add-service"), *parsed.get_all("remove-service")):
         if name not in SERVICES:
             raise CommandUsageError(f"Error: INVALID_SERVICE: '{name}' not among existing services", 101)
-    if "permanent" in given:
-        _remember(context, (read_permanent_rules(context.tree) | added) - removed)
+    if "permanent" in parsed:
+        _save_permanent(context, (read_permanent_rules(context.tree) | added) - removed)
     elif added or removed:
         _set_open(context, (context.machine.opened | added) - removed)
     return bool(added or removed)
 
 
-def _list(context: MachineContext, given: ParsedOptions) -> int:
-    opened = read_permanent_rules(context.tree) if "permanent" in given else context.machine.opened
-    services = " ".join(sorted(each for each in opened if "/" not in each))
-    ports = " ".join(sorted(each for each in opened if "/" in each))
-    if given.get("query-service"):
-        found = given.get("query-service") in opened
-        context.out("yes\n" if found else "no\n")
-        return int(not found)
-    if "list-services" in given:
+def _list(context: MachineContext, parsed: ParsedOptions) -> int:
+    opened = read_permanent_rules(context.tree) if "permanent" in parsed else context.machine.opened
+    services = " ".join(sorted(rule for rule in opened if "/" not in rule))
+    ports = " ".join(sorted(rule for rule in opened if "/" in rule))
+    if parsed.get("query-service"):
+        is_open = parsed.get("query-service") in opened
+        context.out("yes\n" if is_open else "no\n")
+        return int(not is_open)
+    if "list-services" in parsed:
         context.out(services + "\n")
-    elif "list-ports" in given:
+    elif "list-ports" in parsed:
         context.out(ports + "\n")
     else:
         interface = context.stage.network.interface

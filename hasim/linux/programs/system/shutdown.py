@@ -7,7 +7,7 @@ from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 
-def _go(context: MachineContext, again: bool, at_once: bool) -> int:
+def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:
     if not at_once:
         shut_down(context.stage, context.node, again=again)
     elif again:
@@ -21,21 +21,21 @@ def _go(context: MachineContext, again: bool, at_once: bool) -> int:
 @command("reboot")
 def reboot(context: MachineContext, arguments: list[str]) -> int:
     """reboot [-f]"""
-    given = getopt("reboot", arguments, "f", ("force",), idle="n", refused="p w")
-    return _go(context, True, given.has("f", "force"))
+    parsed = getopt("reboot", arguments, "f", ("force",), idle="n", refused="p w")
+    return _shut_down(context, True, parsed.has("f", "force"))
 
 
 @command("poweroff", "halt")
 def poweroff(context: MachineContext, arguments: list[str]) -> int:
     """poweroff [-f]"""
-    given = getopt("poweroff", arguments, "f", ("force",), idle="n p", refused="w")
-    return _go(context, False, given.has("f", "force"))
+    parsed = getopt("poweroff", arguments, "f", ("force",), idle="n p", refused="w")
+    return _shut_down(context, False, parsed.has("f", "force"))
 
 
 @command("shutdown")
 def shutdown(context: MachineContext, arguments: list[str]) -> int:
     """shutdown [-h|-r] now"""
-    given = getopt("shutdown", arguments, "r", idle="h P", refused="H c k")
-    if given.operands[:1] not in (["now"], ["+0"]):
+    parsed = getopt("shutdown", arguments, "r", idle="h P", refused="H c k")
+    if parsed.operands[:1] not in (["now"], ["+0"]):
         raise CommandUsageError("shutdown: hasim models only 'shutdown now'", 3)
-    return _go(context, "r" in given, False)
+    return _shut_down(context, "r" in parsed, False)

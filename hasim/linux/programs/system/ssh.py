@@ -14,8 +14,8 @@ _SSH_REFUSED = "b= D= f G g J= L= M N O= p= Q= R= s V W= w="
 _NO_ROUTE_SECONDS = 3.0
 
 
-def _reach(context: MachineContext, host: str) -> str:
-    """The machine that ``[user@]host`` names; raises UsageFault with ssh's error message if it cannot be reached."""
+def _connect(context: MachineContext, host: str) -> str:
+    """Resolve ``[user@]host`` to a machine, raising CommandUsageError with ssh's message if it is unreachable."""
     host = host.rpartition("@")[2]
     address = resolve(context.stage, context.node, host)
     if address is None:
@@ -31,11 +31,11 @@ def _reach(context: MachineContext, host: str) -> str:
 @command("ssh")
 def ssh(context: MachineContext, arguments: list[str]) -> int:
     """ssh [OPTION...] [USER@]HOST COMMAND...: runs the command in a new shell on that machine."""
-    given = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
-    if not given.operands:
+    parsed = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
+    if not parsed.operands:
         raise CommandUsageError("usage: ssh [user@]host [command]", 255)
-    host, *words = given.operands
-    target = _reach(context, host)
+    host, *words = parsed.operands
+    target = _connect(context, host)
     text = " ".join(words) if words else context.stdin
     if not text.strip():
         return context.fail(f"ssh: a session on {target} is typed at {target} itself; give ssh a command to run", 3)
@@ -48,32 +48,32 @@ def ssh(context: MachineContext, arguments: list[str]) -> int:
 @command("scp")
 def scp(context: MachineContext, arguments: list[str]) -> int:
     """scp [-rpq] SOURCE... TARGET, each a path or [USER@]HOST:PATH"""
-    given = getopt("scp", arguments, "rp", idle="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
-    if len(given.operands) < 2:
+    parsed = getopt("scp", arguments, "rp", idle="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
+    if len(parsed.operands) < 2:
         raise CommandUsageError("usage: scp [-346BCpqrv] [[user@]host1:]file1 ... [[user@]host2:]file2")
-    *sources, target = given.operands
+    *sources, target = parsed.operands
     try:
-        goal_node, goal = _place(context, target)
+        goal_node, goal = _resolve_location(context, target)
     except CommandUsageError as fault:
         raise CommandUsageError(f"{fault}\nlost connection", 1) from None
     status = 0
     for source in sources:
         try:
-            node, path = _place(context, source)
+            node, path = _resolve_location(context, source)
         except CommandUsageError as fault:
             context.err(f"{fault}\n")
             status = 1
             continue
-        status = _copy(context, (node, path, source), (goal_node, goal, target), "r" in given, "p" in given) or status
+        status = _copy(context, (node, path, source), (goal_node, goal, target), "r" in parsed, "p" in parsed) or status
     return status
 
 
-def _place(context: MachineContext, operand: str) -> tuple[str, str]:
+def _resolve_location(context: MachineContext, operand: str) -> tuple[str, str]:
     """The machine and absolute path that an operand names; a relative remote path starts in root's home directory."""
     host, colon, path = operand.partition(":")
     if not colon or "/" in host:
         return context.node, normalize_path(operand, context.cwd)
-    return _reach(context, host), normalize_path(path or ".", "/root")
+    return _connect(context, host), normalize_path(path or ".", "/root")
 
 
 def _copy(
@@ -101,13 +101,13 @@ def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: 
     files = machine.files
     if files.is_dir(goal):
         goal = f"{goal.rstrip('/')}/{path.rpartition('/')[2]}"
-    for each in tree.list_tree(path):
-        entry = tree.entries[each]
+    for source_path in tree.list_tree(path):
+        entry = tree.entries[source_path]
         mtime = entry.mtime if keep else context.now
-        place = goal + each[len(path) :]
-        old = files.find(place)
+        target_path = goal + source_path[len(path) :]
+        old = files.find(target_path)
         if entry.kind is FileType.DIRECTORY and old is not None:
             continue
         entry = replace(entry, mtime=mtime) if old is None or keep else replace(old, content=entry.content, mtime=mtime)
-        files = files.put(place, entry)
+        files = files.put(target_path, entry)
     context.stage.machines[node] = replace(machine, files=files)

@@ -15,16 +15,16 @@ from hasim.linux.time_formats import DAYS, MONTHS, format_date, to_local_time
 @command("date")
 def date(context: MachineContext, arguments: list[str]) -> int:
     """date [-u] [+FORMAT] [-d @SECONDS]"""
-    given = getopt("date", arguments, "ud:RI", ("utc", "date=", "iso-8601"), refused="s= set= r=")
-    name = "UTC" if given.has("u", "utc") else context.stage.timezone
-    wanted = given.get("d") or given.get("date")
-    if wanted and not re.fullmatch(r"@\d+|now", wanted):
-        raise CommandUsageError(f"date: hasim does not model this date: {wanted}", 3)
-    epoch = float(wanted[1:]) if wanted.startswith("@") else context.now
-    form = next((each[1:] for each in given.operands if each.startswith("+")), "")
-    if given.has("I", "iso-8601"):
+    parsed = getopt("date", arguments, "ud:RI", ("utc", "date=", "iso-8601"), refused="s= set= r=")
+    name = "UTC" if parsed.has("u", "utc") else context.stage.timezone
+    date_spec = parsed.get("d") or parsed.get("date")
+    if date_spec and not re.fullmatch(r"@\d+|now", date_spec):
+        raise CommandUsageError(f"date: hasim does not model this date: {date_spec}", 3)
+    epoch = float(date_spec[1:]) if date_spec.startswith("@") else context.now
+    form = next((operand[1:] for operand in parsed.operands if operand.startswith("+")), "")
+    if parsed.has("I", "iso-8601"):
         form = "%Y-%m-%d"
-    if "R" in given:
+    if "R" in parsed:
         form = "%a, %d %b %Y %T %z"
     context.out((_strftime(form, epoch, name) if form else format_date(epoch, name)) + "\n")
     return 0
@@ -83,15 +83,15 @@ def whoami(context: MachineContext, arguments: list[str]) -> int:
 @command("id")
 def identity(context: MachineContext, arguments: list[str]) -> int:
     """id [-u|-g|-un|-gn] [USER]"""
-    given = getopt("id", arguments, "ugn")
-    name = given.operands[0] if given.operands else context.user
+    parsed = getopt("id", arguments, "ugn")
+    name = parsed.operands[0] if parsed.operands else context.user
     entry = next(
         (line.split(":") for line in split_lines(context.tree.read("/etc/passwd")) if line.startswith(name + ":")), None
     )
     if entry is None:
         return context.fail(f"id: {name}: no such user")
-    if given.has("u", "g"):
-        context.out((name if "n" in given else entry[2 if "u" in given else 3]) + "\n")
+    if parsed.has("u", "g"):
+        context.out((name if "n" in parsed else entry[2 if "u" in parsed else 3]) + "\n")
     else:
         context.out(f"uid={entry[2]}({name}) gid={entry[3]}({name}) groups={entry[3]}({name})\n")
     return 0
@@ -103,7 +103,7 @@ _KERNELS = {"1.1": "3.10.0-1127.el7.x86_64", "2.1": "5.14.0-162.el9.x86_64", "3.
 @command("uname")
 def uname(context: MachineContext, arguments: list[str]) -> int:
     """uname [-snrma]"""
-    given = getopt("uname", arguments, "snrvmpioa", ("all",))
+    parsed = getopt("uname", arguments, "snrvmpioa", ("all",))
     release = _KERNELS[context.dialect]
     values = {
         "s": "Linux",
@@ -115,8 +115,8 @@ def uname(context: MachineContext, arguments: list[str]) -> int:
         "i": "x86_64",
         "o": "GNU/Linux",
     }
-    wanted = list(values) if given.has("a", "all") else [each for each in values if each in given] or ["s"]
-    context.out(" ".join(values[each] for each in wanted) + "\n")
+    selected = list(values) if parsed.has("a", "all") else [field for field in values if field in parsed] or ["s"]
+    context.out(" ".join(values[field] for field in selected) + "\n")
     return 0
 
 
@@ -126,17 +126,17 @@ def which(context: MachineContext, arguments: list[str]) -> int:
     status = 0
     path = context.environment.get("PATH", "")
     for name in arguments:
-        places = [name] if "/" in name else [f"{folder}/{name}" for folder in path.split(":")]
-        found = next((each for each in places if _executable(context, each)), None)
-        if found:
-            context.out(found + "\n")
+        candidates = [name] if "/" in name else [f"{folder}/{name}" for folder in path.split(":")]
+        executable = next((candidate for candidate in candidates if _is_executable(context, candidate)), None)
+        if executable:
+            context.out(executable + "\n")
         else:
             context.err(f"/usr/bin/which: no {name} in ({path})\n")
             status = 1
     return status
 
 
-def _executable(context: MachineContext, path: str) -> bool:
+def _is_executable(context: MachineContext, path: str) -> bool:
     entry = context.tree.find(normalize_path(path, context.cwd))
     return entry is not None and entry.kind is FileType.FILE and bool(entry.mode & 0o111)
 
@@ -161,18 +161,18 @@ _UNITS = {"b": 1, "k": 2**10, "m": 2**20, "g": 2**30}
 @command("free")
 def free(context: MachineContext, arguments: list[str]) -> int:
     """free [-b|-k|-m|-g|-h]"""
-    given = getopt("free", arguments, "bkmgh", ("bytes", "kibi", "mebi", "gibi", "human"))
-    wanted = given.options[-1][0] if given.options else "k"
+    parsed = getopt("free", arguments, "bkmgh", ("bytes", "kibi", "mebi", "gibi", "human"))
+    unit = parsed.options[-1][0] if parsed.options else "k"
     heads = ("total", "used", "free", "shared", "buff/cache", "available")
     margin = 7 if context.dialect.has_centos_7_programs else 8
     context.out(" " * margin + "".join(f"{head:>12}" for head in heads) + "\n")
     for name, values in _MEMORY.items():
-        shown = [_amount(value * 1024, wanted[0], context.dialect) for value in values]
+        shown = [_format_bytes(value * 1024, unit[0], context.dialect) for value in values]
         context.out(f"{name:{margin}}" + "".join(f"{text:>12}" for text in shown) + "\n")
     return 0
 
 
-def _amount(size: int, unit: str, dialect: Dialect) -> str:
+def _format_bytes(size: int, unit: str, dialect: Dialect) -> str:
     """A number of bytes in a unit, rounded down.
 
     The unit "h" stands for the largest one in which the number is at least 1.
@@ -190,7 +190,7 @@ def _amount(size: int, unit: str, dialect: Dialect) -> str:
 @command("logger")
 def logger(context: MachineContext, arguments: list[str]) -> int:
     """logger [-t TAG] TEXT..."""
-    given = getopt("logger", arguments, "t:", ("tag=",), idle="p= priority=", refused="i s")
-    tag = given.get("t") or given.get("tag", context.user)
-    syslog(context.stage, context.node, tag, " ".join(given.operands) or context.stdin.strip())
+    parsed = getopt("logger", arguments, "t:", ("tag=",), idle="p= priority=", refused="i s")
+    tag = parsed.get("t") or parsed.get("tag", context.user)
+    syslog(context.stage, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())
     return 0

@@ -44,7 +44,7 @@ _LONG = (
 @command("systemctl")
 def systemctl(context: MachineContext, arguments: list[str]) -> int:
     """systemctl [VERB [UNIT...]]"""
-    given = getopt(
+    parsed = getopt(
         "systemctl",
         arguments,
         "qat:p:n:fs:",
@@ -52,7 +52,7 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         idle="l full no-pager",
         refused="no-legend plain H= M= o= output= user",
     )
-    verb, *names = given.operands or ["list-units"]
+    verb, *names = parsed.operands or ["list-units"]
     action = _VERBS.get(verb)
     if action is None:
         if context.dialect.has_systemd_219:
@@ -60,36 +60,36 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError(f"Unknown command verb {verb}.")
     if verb in _NEED_UNITS and not names:
         raise CommandUsageError("Too few arguments.")
-    return action(context, given, verb, [normalize_unit_name(name) for name in names])
+    return action(context, parsed, verb, [normalize_unit_name(name) for name in names])
 
 
 # -- jobs ----------------------------------------------------------------------------------------------------------
 
 
-def _change(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     """Run start, stop, restart or try-restart: queue jobs for all units, then wait for them."""
     status, waited = 0, []
     for name in names:
         if verb == "try-restart" and not context.machine.is_active(name):
             continue
-        if _by_dependency_only(context, verb, name):
+        if _refuses_manual_request(context, verb, name):
             status = _NO_PERMISSION
-            context.err(_refusal(verb, name))
+            context.err(_format_refusal(verb, name))
             continue
         if systemd.has_changed_on_disk(context.machine, name):
-            context.err(_reload_hint(context, name))
+            context.err(_format_reload_hint(context, name))
         try:
             _ACTIONS[verb](context.stage, context.node, name)
             waited.append(name)
         except systemd.UnknownUnitError:
             status = 5
-            context.err(f"Failed to {verb} {name}: {_missing(context, name, verb)}\n")
+            context.err(f"Failed to {verb} {name}: {_format_missing_unit(context, name, verb)}\n")
         except systemd.MaskedUnitError:
             status = 1
             context.err(
                 f"Failed to {verb} {name}: Unit {'' if context.dialect.has_systemd_219 else name + ' '}is masked.\n"
             )
-    if "no-block" not in given:
+    if "no-block" not in parsed:
         systemd.finish_jobs(context.stage, context.node, waited)
         context.check_power()
     if verb != "stop":
@@ -100,15 +100,15 @@ def _change(context: MachineContext, given: ParsedOptions, verb: str, names: lis
 _ACTIONS = {"start": systemd.start, "stop": systemd.stop, "restart": systemd.restart, "try-restart": systemd.restart}
 
 
-def _by_dependency_only(context: MachineContext, verb: str, name: str) -> bool:
-    """Whether the unit's file forbids this request by hand, as that of sbd does."""
+def _refuses_manual_request(context: MachineContext, verb: str, name: str) -> bool:
+    """Return whether the unit refuses manual start or stop, as sbd does."""
     unit = systemd.get_unit_file(context.machine, name)
     keys = ("RefuseManualStart",) if verb == "start" else ("RefuseManualStop",) if verb == "stop" else _BOTH_REFUSALS
     return unit is not None and any(unit.get("Unit", key).lower() in ("true", "yes", "on", "1") for key in keys)
 
 
-def _refusal(verb: str, name: str) -> str:
-    """What systemctl says of a unit that is only started and stopped together with others."""
+def _format_refusal(verb: str, name: str) -> str:
+    """Format systemctl's error for a unit that refuses manual start or stop."""
     reason = "may be requested by dependency only (it is configured to refuse manual start/stop)"
     return (
         f"Failed to {verb} {name}: Operation refused, unit {name} {reason}.\n"
@@ -116,18 +116,18 @@ def _refusal(verb: str, name: str) -> str:
     )
 
 
-def _missing(context: MachineContext, name: str, verb: str) -> str:
+def _format_missing_unit(context: MachineContext, name: str, verb: str) -> str:
     if verb == "stop":
         return f"Unit {name} not loaded."
     return "Unit not found." if context.dialect.has_systemd_219 else f"Unit {name} not found."
 
 
-def _reload_hint(context: MachineContext, name: str) -> str:
-    """The warning that systemd still uses the unit file as it was before a change."""
-    what = f"{name} changed on disk."
+def _format_reload_hint(context: MachineContext, name: str) -> str:
+    """Format the warning that a unit file has changed since the last daemon-reload."""
+    message = f"{name} changed on disk."
     if not context.dialect.has_systemd_219:
-        what = f"The unit file, source configuration file or drop-ins of {what}"
-    return f"Warning: {what} Run 'systemctl daemon-reload' to reload units.\n"
+        message = f"The unit file, source configuration file or drop-ins of {message}"
+    return f"Warning: {message} Run 'systemctl daemon-reload' to reload units.\n"
 
 
 def _report(context: MachineContext, name: str) -> int:
@@ -155,15 +155,15 @@ def _report(context: MachineContext, name: str) -> int:
     return 1
 
 
-def _reload_service(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _reload_service(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     """Run reload or reload-or-restart, with the unit's ExecReload."""
     for name in names:
         unit = systemd.get_unit_file(context.machine, name)
         if unit is None:
-            raise CommandUsageError(f"Failed to reload {name}: {_missing(context, name, 'reload')}", 5)
+            raise CommandUsageError(f"Failed to reload {name}: {_format_missing_unit(context, name, 'reload')}", 5)
         commands = unit.get_commands("ExecReload")
         if verb == "reload-or-restart" and (not commands or not context.machine.is_active(name)):
-            return _change(context, given, "restart", [name])
+            return _change(context, parsed, "restart", [name])
         if not commands:
             raise CommandUsageError(f"Failed to reload {name}: Job type reload is not applicable for unit {name}.")
         if not context.machine.is_active(name):
@@ -174,10 +174,10 @@ def _reload_service(context: MachineContext, given: ParsedOptions, verb: str, na
     return 0
 
 
-def _kill(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _kill(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     from hasim.linux.programs.system.processes import parse_signal
 
-    signal = parse_signal(given.get("s") or given.get("signal") or "TERM")
+    signal = parse_signal(parsed.get("s") or parsed.get("signal") or "TERM")
     for name in names:
         for process in [p for p in context.machine.processes.by_pid.values() if p.unit == name]:
             if context.machine.find_process(process.pid):
@@ -186,12 +186,12 @@ def _kill(context: MachineContext, given: ParsedOptions, verb: str, names: list[
     return 0
 
 
-def _reset_failed(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _reset_failed(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     systemd.reset_failed(context.stage, context.node, names)
     return 0
 
 
-def _daemon_reload(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _daemon_reload(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     systemd.reload(context.stage, context.node)
     return 0
 
@@ -199,23 +199,23 @@ def _daemon_reload(context: MachineContext, given: ParsedOptions, verb: str, nam
 # -- unit files ----------------------------------------------------------------------------------------------------
 
 
-def _enable(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
-            raise CommandUsageError(_no_unit_file(context, verb, name))
-        _make_links(context, given, unit)
+            raise CommandUsageError(_format_missing_unit_file(context, verb, name))
+        _make_links(context, parsed, unit)
     systemd.reload(context.stage, context.node)
-    return _change(context, given, "start", names) if "now" in given else 0
+    return _change(context, parsed, "start", names) if "now" in parsed else 0
 
 
-def _no_unit_file(context: MachineContext, verb: str, name: str) -> str:
+def _format_missing_unit_file(context: MachineContext, verb: str, name: str) -> str:
     if context.dialect.has_systemd_219:
         return "Failed to execute operation: No such file or directory"
     return f"Failed to {verb} unit: Unit file {name} does not exist."
 
 
-def _make_links(context: MachineContext, given: ParsedOptions, unit: UnitFile) -> None:
+def _make_links(context: MachineContext, parsed: ParsedOptions, unit: UnitFile) -> None:
     for link in list_enablement_links(unit):
         if context.tree.find(link, follow=False) is None:
             folder = link.rpartition("/")[0]
@@ -223,73 +223,73 @@ def _make_links(context: MachineContext, given: ParsedOptions, unit: UnitFile) -
             context.disk.change(tree.link(link, unit.path, now=context.now))
             old = context.dialect.has_systemd_219
             _report_link(
-                context, given, f"Created symlink {'from ' if old else ''}{link} {'to' if old else '→'} {unit.path}.\n"
+                context, parsed, f"Created symlink {'from ' if old else ''}{link} {'to' if old else '→'} {unit.path}.\n"
             )
 
 
-def _disable(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _disable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
-            raise CommandUsageError(_no_unit_file(context, verb, name))
+            raise CommandUsageError(_format_missing_unit_file(context, verb, name))
         for link in list_enablement_links(unit):
-            _remove_link(context, given, link)
+            _remove_link(context, parsed, link)
     systemd.reload(context.stage, context.node)
-    return _change(context, given, "stop", names) if "now" in given else 0
+    return _change(context, parsed, "stop", names) if "now" in parsed else 0
 
 
-def _remove_link(context: MachineContext, given: ParsedOptions, link: str) -> None:
+def _remove_link(context: MachineContext, parsed: ParsedOptions, link: str) -> None:
     if context.tree.find(link, follow=False) is not None:
         context.disk.change(context.tree.remove(link))
         old = context.dialect.has_systemd_219
-        _report_link(context, given, f"Removed symlink {link}.\n" if old else f'Removed "{link}".\n')
+        _report_link(context, parsed, f"Removed symlink {link}.\n" if old else f'Removed "{link}".\n')
 
 
-def _report_link(context: MachineContext, given: ParsedOptions, text: str) -> None:
-    """Say which link was made or removed, unless `--quiet` was given."""
-    if not given.has("q", "quiet"):
+def _report_link(context: MachineContext, parsed: ParsedOptions, text: str) -> None:
+    """Print which symlink was created or removed, unless ``--quiet`` is set."""
+    if not parsed.has("q", "quiet"):
         context.err(text)
 
 
-def _mask(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _mask(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         path = f"{LOCAL}/{name}"
-        found = context.tree.find(path, follow=False)
+        entry = context.tree.find(path, follow=False)
         if verb == "unmask":
-            if found is not None and found.kind is FileType.LINK and found.target == "/dev/null":
-                _remove_link(context, given, path)
-        elif found is not None and found.kind is FileType.FILE:
+            if entry is not None and entry.kind is FileType.LINK and entry.target == "/dev/null":
+                _remove_link(context, parsed, path)
+        elif entry is not None and entry.kind is FileType.FILE:
             raise CommandUsageError(f"Failed to mask unit: File {path} already exists.")
-        elif found is None:
+        elif entry is None:
             context.disk.change(context.tree.link(path, "/dev/null", now=context.now))
             old = context.dialect.has_systemd_219
             _report_link(
-                context, given, f"Created symlink {'from ' if old else ''}{path} {'to' if old else '→'} /dev/null.\n"
+                context, parsed, f"Created symlink {'from ' if old else ''}{path} {'to' if old else '→'} /dev/null.\n"
             )
     systemd.reload(context.stage, context.node)
     return 0
 
 
-# -- questions -----------------------------------------------------------------------------------------------------
+# Queries
 
 
-def _status(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
-    recent = given.get("n") or given.get("lines") or "10"
+def _status(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    recent = parsed.get("n") or parsed.get("lines") or "10"
     return max([print_status(context, name, int(recent) if recent.isdigit() else 10) for name in names] or [0])
 
 
-def _is_active(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
-    wanted = "failed" if verb == "is-failed" else "active"
+def _is_active(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    expected = "failed" if verb == "is-failed" else "active"
     states = [systemd.get_state(context.machine, name).active for name in names]
-    if not given.has("q", "quiet"):
+    if not parsed.has("q", "quiet"):
         for name, state in zip(names, states, strict=True):
-            known = systemd.get_unit_file(context.machine, name) is not None or not context.dialect.has_systemd_219
-            context.out(f"{state if known else 'unknown'}\n")
-    hit = any(state == wanted for state in states)
+            exists = systemd.get_unit_file(context.machine, name) is not None or not context.dialect.has_systemd_219
+            context.out(f"{state if exists else 'unknown'}\n")
+    hit = any(state == expected for state in states)
     return 0 if hit else 1 if verb == "is-failed" else 3
 
 
-def _is_enabled(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _is_enabled(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     status = 1
     for name in names:
         unit = read_unit(context.tree, name)
@@ -297,13 +297,13 @@ def _is_enabled(context: MachineContext, given: ParsedOptions, verb: str, names:
             context.err(f"Failed to get unit file state for {name}: No such file or directory\n")
             continue
         state = get_enablement(context.tree, unit)
-        if not given.has("q", "quiet"):
+        if not parsed.has("q", "quiet"):
             context.out(f"{state}\n")
         status = 0 if state in ("enabled", "static") else status
     return status
 
 
-def _cat(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _cat(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
@@ -313,8 +313,8 @@ def _cat(context: MachineContext, given: ParsedOptions, verb: str, names: list[s
     return 0
 
 
-def _show(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
-    wanted = [each for value in (*given.get_all("p"), *given.get_all("property")) for each in value.split(",")]
+def _show(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    requested = [item for value in (*parsed.get_all("p"), *parsed.get_all("property")) for item in value.split(",")]
     for name in names:
         unit, state = systemd.get_unit_file(context.machine, name), systemd.get_state(context.machine, name)
         values = {
@@ -329,20 +329,20 @@ def _show(context: MachineContext, given: ParsedOptions, verb: str, names: list[
             "UnitFileState": get_enablement(context.tree, unit) if unit else "",
             "Description": unit.description if unit else name,
         }
-        for key in wanted or list(values):
+        for key in requested or list(values):
             if key in values:
-                context.out(f"{values[key]}\n" if "value" in given else f"{key}={values[key]}\n")
+                context.out(f"{values[key]}\n" if "value" in parsed else f"{key}={values[key]}\n")
     return 0
 
 
-def _list_units(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+def _list_units(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     """List the units that systemd has in memory, one per line."""
-    kind = given.get("t") or given.get("type")
+    kind = parsed.get("t") or parsed.get("type")
     rows = []
     for name, state in sorted(context.machine.units.items()):
         unit = systemd.get_unit_file(context.machine, name)
-        shown = state.active != "inactive" or given.has("a", "all")
-        if "failed" in given or given.get("state") == "failed":
+        shown = state.active != "inactive" or parsed.has("a", "all")
+        if "failed" in parsed or parsed.get("state") == "failed":
             shown = state.active == "failed"
         if unit and shown and name.endswith(f".{kind}" if kind else ""):
             rows.append((name, "loaded", state.active, state.sub, unit.description))
@@ -355,8 +355,8 @@ def _list_units(context: MachineContext, given: ParsedOptions, verb: str, names:
     return 0
 
 
-def _list_unit_files(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
-    kind = given.get("t") or given.get("type")
+def _list_unit_files(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    kind = parsed.get("t") or parsed.get("type")
     rows = []
     for name in list_units(context.tree):
         unit = read_unit(context.tree, name)
@@ -370,8 +370,8 @@ def _list_unit_files(context: MachineContext, given: ParsedOptions, verb: str, n
     return 0
 
 
-def _power(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
-    if given.has("f", "force"):
+def _power(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    if parsed.has("f", "force"):
         (power.power_reset if verb == "reboot" else power.power_off)(context.stage, context.node)
     else:
         power.shut_down(context.stage, context.node, again=verb == "reboot")

@@ -17,26 +17,26 @@ _DAYS = {"yesterday": -1, "today": 0, "tomorrow": 1}
 
 
 def parse_timespec(text: str, now: float, timezone: str) -> float | None:
-    """A time in a format that systemd accepts, in epoch seconds; None if the text is not such a time."""
+    """Parse a systemd time specification into epoch seconds, or return None."""
     text = text.strip()
-    here = to_local_time(now, timezone)
+    local_now = to_local_time(now, timezone)
     if text == "now":
         return now
     if text in _DAYS:
-        return (_midnight(here) + timedelta(days=_DAYS[text])).timestamp()
+        return (_midnight(local_now) + timedelta(days=_DAYS[text])).timestamp()
     if re.fullmatch(r"@\d+(\.\d+)?", text):
         return float(text[1:])
     if text.endswith(" ago") or text[:1] in ("-", "+"):
-        span = _span(text.removesuffix(" ago").lstrip("+-"))
+        span = _parse_span(text.removesuffix(" ago").lstrip("+-"))
         return None if span is None else now + (span if text.startswith("+") else -span)
-    return _point(text, here)
+    return _parse_timestamp(text, local_now)
 
 
 def _midnight(moment: datetime) -> datetime:
     return moment.replace(hour=0, minute=0, second=0, microsecond=0)
 
 
-def _span(text: str) -> float | None:
+def _parse_span(text: str) -> float | None:
     pieces = _SPAN.findall(text)
     if not pieces or _SPAN.sub("", text).strip():
         return None
@@ -46,34 +46,34 @@ def _span(text: str) -> float | None:
     return sum(float(number) * (unit or 0) for (number, _), unit in zip(pieces, units, strict=True))
 
 
-def _point(text: str, here: datetime) -> float | None:
+def _parse_timestamp(text: str, base: datetime) -> float | None:
     match = _POINT.fullmatch(text)
     if match is None or not text:
         return None
-    year, month, day, hour, minute, second = (int(each) if each else None for each in match.groups())
+    year, month, day, hour, minute, second = (int(group) if group else None for group in match.groups())
     try:
         if year is not None:
-            here = here.replace(year=year, month=month or 1, day=day or 1)
-        return _midnight(here).replace(hour=hour or 0, minute=minute or 0, second=second or 0).timestamp()
+            base = base.replace(year=year, month=month or 1, day=day or 1)
+        return _midnight(base).replace(hour=hour or 0, minute=minute or 0, second=second or 0).timestamp()
     except ValueError:
         return None
 
 
 def parse_log_time(line: str, now: float, timezone: str) -> float:
-    """The time, in epoch seconds, of a line of the journal that begins like ``May 03 09:46:48``.
+    """Parse the timestamp of a journal line such as ``May 03 09:46:48`` into epoch seconds.
 
-    The line has no year: the latest one is taken for which the time is not in the future.
+    The year is the latest that does not put the time in the future.
     """
-    here = to_local_time(now, timezone)
-    hour, minute, second = (int(each) for each in line[7:15].split(":"))
+    local_now = to_local_time(now, timezone)
+    hour, minute, second = (int(part) for part in line[7:15].split(":"))
     month, day = MONTHS.index(line[:3]) + 1, int(line[4:6])
-    for year in (here.year, *range(here.year - 1, here.year - 5, -1)):
+    for year in (local_now.year, *range(local_now.year - 1, local_now.year - 5, -1)):
         try:
-            found = here.replace(
+            candidate = local_now.replace(
                 year=year, month=month, day=day, hour=hour, minute=minute, second=second, microsecond=0
             ).timestamp()
         except ValueError:  # 29 February in a year that is not a leap year
             continue
-        if found <= now:
+        if candidate <= now:
             break
-    return found
+    return candidate

@@ -26,7 +26,7 @@ def print_status(context: MachineContext, name: str, journal_lines: int = 10) ->
     state = systemd.get_state(context.machine, name)
     if systemd.has_changed_on_disk(context.machine, name):
         context.err(f"Warning: {name} changed on disk. Run 'systemctl daemon-reload' to reload units.\n")
-    for line in _lines(context, unit, state):
+    for line in _format_lines(context, unit, state):
         context.out(line + "\n")
     recent = filter_unit_lines(context, unit)[-journal_lines:] if journal_lines else []
     if recent:
@@ -39,28 +39,28 @@ def format_not_found(name: str) -> str:
     return f"Unit {name} could not be found.\n"
 
 
-def _lines(context: MachineContext, unit: UnitFile, state: UnitState) -> Iterator[str]:
+def _format_lines(context: MachineContext, unit: UnitFile, state: UnitState) -> Iterator[str]:
     old = context.dialect.has_systemd_219
     pad = 0 if old else 2
     mark = "●" if state.active != "inactive" or old else "○"
     yield f"{'×' if state.active == 'failed' and not old else mark} {unit.name} - {unit.description}"
     preset = "vendor preset: disabled" if old else "preset: disabled"
     yield f"{' ' * pad}   Loaded: loaded ({unit.path}; {get_enablement(context.tree, unit)}; {preset})"
-    yield f"{' ' * pad}   Active: {_active(context, state)}"
+    yield f"{' ' * pad}   Active: {_format_active_state(context, state)}"
     documents = [word for value in unit.get_all("Unit", "Documentation") for word in value.split()]
     for index, document in enumerate(documents):
         yield f"{' ' * pad}     {'Docs:' if not index else '     '} {document}"
     if state.main_pid:
-        yield f"{' ' * pad} Main PID: {state.main_pid} {_main(context, state)}"
+        yield f"{' ' * pad} Main PID: {state.main_pid} {_format_main_process(context, state)}"
     members = [p for p in context.machine.processes.by_pid.values() if p.unit == unit.name]
     if members:
         if not old:
             yield f"      Tasks: {len(members)}"
         yield f"{' ' * pad}   CGroup: /system.slice/{unit.name}"
-        yield from _tree(members, " " * (11 + pad))
+        yield from _format_process_tree(members, " " * (11 + pad))
 
 
-def _active(context: MachineContext, state: UnitState) -> str:
+def _format_active_state(context: MachineContext, state: UnitState) -> str:
     text = f"{state.active} ({state.sub})"
     if state.active == "failed" or state.sub == "auto-restart":
         text = f"{state.active} ({state.sub if state.sub == 'auto-restart' else 'Result: ' + state.result})"
@@ -69,11 +69,11 @@ def _active(context: MachineContext, state: UnitState) -> str:
     if not state.since and state.active == "inactive":
         return text
     epoch = context.stage.start + state.since / 1000
-    ago = _span((context.stage.time - state.since) // 1000)
+    ago = _format_time_span((context.stage.time - state.since) // 1000)
     return f"{text} since {format_systemd_time(epoch, context.stage.timezone)}; {ago} ago"
 
 
-def _span(seconds: int) -> str:
+def _format_time_span(seconds: int) -> str:
     """A time span as systemd shows it, in its two largest units."""
     days, hours, minutes = seconds // 86400, seconds // 3600 % 24, seconds // 60 % 60
     if days:
@@ -85,7 +85,7 @@ def _span(seconds: int) -> str:
     return f"{seconds}s"
 
 
-def _main(context: MachineContext, state: UnitState) -> str:
+def _format_main_process(context: MachineContext, state: UnitState) -> str:
     process = context.machine.find_process(state.main_pid)
     if process is not None and state.active != "failed":
         return f"({process.name})"
@@ -94,6 +94,6 @@ def _main(context: MachineContext, state: UnitState) -> str:
     return f"(code=exited, status={state.status}/{get_status_name(state.status)})"
 
 
-def _tree(members: list[Process], indent: str) -> Iterator[str]:
+def _format_process_tree(members: list[Process], indent: str) -> Iterator[str]:
     for index, process in enumerate(sorted(members, key=lambda each: each.pid)):
         yield f"{indent}{'└─' if index == len(members) - 1 else '├─'}{process.pid} {process.command}"

@@ -20,12 +20,12 @@ _URI = "qemu:///system"
 def virsh(context: MachineContext, arguments: list[str]) -> int:
     """virsh list|start|shutdown|destroy|define|undefine|create|domstate|dumpxml|migrate|suspend|resume|uri [DOMAIN]"""
     long = ("all", "live", "name", "inactive", "persistent", "undefinesource", "quiet", "unsafe")
-    given = getopt("virsh", arguments, "q", long, idle="connect= c= verbose p2p tunnelled security-info domain= mode=")
-    verb, *rest = given.operands or [""]
+    parsed = getopt("virsh", arguments, "q", long, idle="connect= c= verbose p2p tunnelled security-info domain= mode=")
+    verb, *rest = parsed.operands or [""]
     if verb not in _VERBS:
         raise Unsupported(f"virsh {verb}".strip())
     try:
-        _VERBS[verb](context, rest, frozenset(name for name, _ in given.options))
+        _VERBS[verb](context, rest, frozenset(name for name, _ in parsed.options))
     except DomainError as error:
         return context.fail(f"error: {error}")
     except OSError as error:
@@ -33,7 +33,7 @@ def virsh(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _named(context: MachineContext, rest: Sequence[str]) -> str:
+def _get_domain(context: MachineContext, rest: Sequence[str]) -> str:
     """The domain in the first operand. Raises DomainError if there is none of that name."""
     if not rest:
         raise DomainError("command requires <domain> option")
@@ -43,12 +43,12 @@ def _named(context: MachineContext, rest: Sequence[str]) -> str:
 
 
 def _list(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    running = [str(one.data["domain"]) for one in libvirt.list_domains(context.machine)]
+    running = [str(domain.data["domain"]) for domain in libvirt.list_domains(context.machine)]
     folder = context.tree.listdir(DEFINED) if context.tree.is_dir(DEFINED) else []
-    known = [name.removesuffix(".xml") for name in folder if name.endswith(".xml")]
+    defined = [name.removesuffix(".xml") for name in folder if name.endswith(".xml")]
     rows = [(str(number), name, "running") for number, name in enumerate(running, 1)]
     if "all" in options or "inactive" in options:
-        rows += [("-", name, "shut off") for name in known if name not in running]
+        rows += [("-", name, "shut off") for name in defined if name not in running]
     if "name" in options:
         context.out("".join(f"{name}\n" for _, name, _ in rows) + "\n")
         return
@@ -58,7 +58,7 @@ def _list(context: MachineContext, rest: Sequence[str], options: frozenset[str])
 
 
 def _start(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _named(context, rest)
+    name = _get_domain(context, rest)
     if find_process(context.machine, name) is not None:
         raise DomainError("Domain is already active")
     libvirt.start(context.stage, context.node, get_definition(context.machine, name))
@@ -77,37 +77,37 @@ def _define(context: MachineContext, rest: Sequence[str], options: frozenset[str
 
 
 def _undefine(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _named(context, rest)
+    name = _get_domain(context, rest)
     if get_definition(context.machine, name):
         context.stage.machines[context.node] = context.machine.without_file(f"{DEFINED}/{name}.xml")
     context.out(f"Domain '{name}' has been undefined\n\n")
 
 
-def _active(context: MachineContext, rest: Sequence[str]) -> str:
-    name = _named(context, rest)
+def _get_active_domain(context: MachineContext, rest: Sequence[str]) -> str:
+    name = _get_domain(context, rest)
     if find_process(context.machine, name) is None:
         raise DomainError("Requested operation is not valid: domain is not running")
     return name
 
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _active(context, rest)
+    name = _get_active_domain(context, rest)
     context.stage.schedule(libvirt.SHUTDOWN, DomainShutdownDue(name), context.node)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 
 def _destroy(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _active(context, rest)
+    name = _get_active_domain(context, rest)
     libvirt.destroy(context.stage, context.node, name)
     context.out(f"Domain '{name}' destroyed\n\n")
 
 
 def _suspend(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    _signal(context, _active(context, rest), STOP)
+    _signal(context, _get_active_domain(context, rest), STOP)
 
 
 def _resume(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    _signal(context, _active(context, rest), CONT)
+    _signal(context, _get_active_domain(context, rest), CONT)
 
 
 def _signal(context: MachineContext, name: str, signal: int) -> None:
@@ -118,18 +118,18 @@ def _signal(context: MachineContext, name: str, signal: int) -> None:
 
 
 def _state(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    process = find_process(context.machine, _named(context, rest))
+    process = find_process(context.machine, _get_domain(context, rest))
     context.out(f"{'shut off' if process is None else 'paused' if process.stopped else 'running'}\n\n")
 
 
 def _dump(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _named(context, rest)
+    name = _get_domain(context, rest)
     process = find_process(context.machine, name)
     context.out(get_definition(context.machine, name) or str(process.data["xml"] if process else ""))
 
 
 def _migrate(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = _active(context, rest)
+    name = _get_active_domain(context, rest)
     if len(rest) < 2:
         raise DomainError("command 'migrate' requires <desturi> option")
     host = rest[1].partition("://")[2].partition("/")[0].rpartition("@")[2]

@@ -14,16 +14,16 @@ from hasim.linux.programs.text.awk_values import AwkError, InputText, is_true
 @command("awk", "gawk")
 def awk(context: MachineContext, arguments: list[str]) -> int:
     """awk [-F SEPARATOR] [-v NAME=VALUE]... [-f FILE | PROGRAM] [FILE...]"""
-    given = getopt("awk", arguments, "F:v:f:", status=2, permute=False)
-    operands = list(given.operands)
-    if not given.get("f") and not operands:
+    parsed = getopt("awk", arguments, "F:v:f:", status=2, permute=False)
+    operands = list(parsed.operands)
+    if not parsed.get("f") and not operands:
         raise CommandUsageError("Usage: awk [POSIX or GNU style options] -f progfile [--] file ...", 2)
-    source = context.tree.read(resolve_operand(context, given.get("f"))) if given.get("f") else operands.pop(0)
+    source = context.tree.read(resolve_operand(context, parsed.get("f"))) if parsed.get("f") else operands.pop(0)
     run = AwkRuntime(context.out)
-    if "F" in given:
-        run.variables["FS"] = {"t": "\t"}.get(given.get("F"), given.get("F").replace("\\t", "\t"))
-    for each in given.get_all("v"):
-        name, _, value = each.partition("=")
+    if "F" in parsed:
+        run.variables["FS"] = {"t": "\t"}.get(parsed.get("F"), parsed.get("F").replace("\\t", "\t"))
+    for assignment in parsed.get_all("v"):
+        name, _, value = assignment.partition("=")
         run.variables[name] = InputText(value.replace("\\n", "\n").replace("\\t", "\t"))
     try:
         return _Interpreter(context, run, parse_program(source)).go(operands)
@@ -64,15 +64,15 @@ class _Interpreter:
     def _records(self, operands: list[str]) -> None:
         """Run the rules on the records of all operands, which are files or assignments such as `name=value`."""
         count = 0
-        if all(re.match(r"[A-Za-z_]\w*=", each) for each in operands):
+        if all(re.match(r"[A-Za-z_]\w*=", operand) for operand in operands):
             operands = [*operands, "-"]
-        for each in operands:
-            if re.match(r"[A-Za-z_]\w*=", each):
-                name, _, value = each.partition("=")
+        for operand in operands:
+            if re.match(r"[A-Za-z_]\w*=", operand):
+                name, _, value = operand.partition("=")
                 self.run.variables[name] = InputText(value)
                 continue
-            self.run.variables["FILENAME"] = "" if each == "-" else each
-            for number, line in enumerate(split_lines(self._text(each)), 1):
+            self.run.variables["FILENAME"] = "" if operand == "-" else operand
+            for number, line in enumerate(split_lines(self._text(operand)), 1):
                 count += 1
                 self.run.variables.update(NR=float(count), FNR=float(number))
                 self.run.read(line)

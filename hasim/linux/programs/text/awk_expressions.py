@@ -134,8 +134,8 @@ class AwkExpressionParser(AwkTokenReader):
 
     def _postfix(self) -> Expression:
         if operator := self._take("++", "--"):
-            place = self._postfix()
-            return forms.build_increment(place, 1 if operator == "++" else -1, before=True)
+            target = self._postfix()
+            return forms.build_increment(target, 1 if operator == "++" else -1, before=True)
         value = self._primary()
         if isinstance(value, forms.AssignmentTarget) and (operator := self._take("++", "--")):
             return forms.build_increment(value, 1 if operator == "++" else -1, before=False)
@@ -170,10 +170,10 @@ class AwkExpressionParser(AwkTokenReader):
         return self._primary()
 
     def _parenthesis(self) -> Expression:
-        kept, self.no_greater = self.no_greater, False
+        saved, self.no_greater = self.no_greater, False
         value = self._expression()
         self._need(")")
-        self.no_greater = kept
+        self.no_greater = saved
         return lambda run: value(run)
 
     def _named(self, name: str) -> Expression:
@@ -197,7 +197,7 @@ class AwkExpressionParser(AwkTokenReader):
     def _subscript(self) -> Callable[[AwkRuntime], str]:
         keys = self._list()
         self._need("]")
-        return lambda run: to_string(run.variables["SUBSEP"]).join(to_string(each(run)) for each in keys)
+        return lambda run: to_string(run.variables["SUBSEP"]).join(to_string(key(run)) for key in keys)
 
     def _function(self, name: str) -> Expression:
         if not self._take("("):
@@ -208,7 +208,7 @@ class AwkExpressionParser(AwkTokenReader):
         while self._take(","):
             arguments.append(self._argument())
         self._need(")")
-        return lambda run: awk_runtime.call(run, name, [each(run) for each in arguments])
+        return lambda run: awk_runtime.call(run, name, [argument(run) for argument in arguments])
 
     def _argument(self) -> Expression:
         if self._token.kind == "regex":

@@ -53,9 +53,9 @@ def build_sequence(body: list[Statement]) -> Statement:
     """A statement that runs the statements in order."""
 
     def statement(run: AwkRuntime) -> None:
-        for each in body:
+        for statement in body:
             spend(_STATEMENT)
-            each(run)
+            statement(run)
 
     return statement
 
@@ -191,9 +191,9 @@ def join(left: Expression, right: Expression) -> Expression:
     """The concatenation of two texts."""
 
     def both(run: AwkRuntime) -> Value:
-        one, other = to_string(left(run)), to_string(right(run))
-        spend(1, len(one) + len(other))
-        return one + other
+        first, second = to_string(left(run)), to_string(right(run))
+        spend(1, len(first) + len(second))
+        return first + second
 
     return both
 

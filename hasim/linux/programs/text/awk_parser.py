@@ -37,12 +37,12 @@ class _Parser(AwkExpressionParser):
     kind = ""
 
     def rules(self) -> list[AwkRule]:
-        found = []
+        rules = []
         self._skip("\n", ";")
         while self._token.kind != "end":
-            found.append(self._rule())
+            rules.append(self._rule())
             self._skip("\n", ";")
-        return found
+        return rules
 
     def _rule(self) -> AwkRule:
         self.kind = self._take("BEGIN", "END")
@@ -99,8 +99,8 @@ class _Parser(AwkExpressionParser):
                 raise AwkError(f"cmd. line:1: error: `next' used in {self.kind} action", 1)
             return forms.build_jump(lambda run: NextRecord())
         if not self.loops:
-            place = "a loop or switch" if word == "break" else "a loop"
-            raise AwkError(f"cmd. line:1: error: `{word}' is not allowed outside {place}", 1)
+            context_name = "a loop or switch" if word == "break" else "a loop"
+            raise AwkError(f"cmd. line:1: error: `{word}' is not allowed outside {context_name}", 1)
         return forms.build_jump(lambda run: LoopExit(word == "continue"))
 
     def _condition(self) -> Expression:
@@ -174,10 +174,12 @@ class _Parser(AwkExpressionParser):
         if self._text in ("|", ">"):
             raise AwkError("hasim does not model awk's output to files and programs", 3)
         if word == "printf":
-            return lambda run: run.out(format_printf(to_string(values[0](run)), [each(run) for each in values[1:]]))
+            return lambda run: run.out(
+                format_printf(to_string(values[0](run)), [expression(run) for expression in values[1:]])
+            )
         if not values:
             return forms.print_record
-        return lambda run: run.out(forms.format_output(run, [to_string(each(run)) for each in values]))
+        return lambda run: run.out(forms.format_output(run, [to_string(expression(run)) for expression in values]))
 
     def _values(self) -> list[Expression]:
         """Parse the arguments of print: expressions separated by commas, which may all be in parentheses."""

@@ -73,12 +73,12 @@ class AwkRuntime:
             return []
         if len(separator) == 1:
             return line.split(separator)
-        parts, place = [], 0
+        parts, position = [], 0
         for match in self.compile_regex(separator).find_all(line):
             if match.end > match.start:
-                parts.append(line[place : match.start])
-                place = match.end
-        return [*parts, line[place:]]
+                parts.append(line[position : match.start])
+                position = match.end
+        return [*parts, line[position:]]
 
     def compile_regex(self, source: str) -> PosixRegex:
         """A compiled regular expression; raises AwkFault if it is invalid."""
@@ -135,7 +135,7 @@ def _substr(value: str, start: float, length: float | None) -> str:
 
 def call(run: AwkRuntime, name: str, arguments: list[Value]) -> Value:
     """Call a built-in function that changes none of its arguments."""
-    texts = [to_string(each) for each in arguments]
+    texts = [to_string(argument) for argument in arguments]
     if name == "length":
         return float(len(texts[0] if texts else to_string(run.get(0))))
     if name == "substr":
@@ -149,8 +149,8 @@ def call(run: AwkRuntime, name: str, arguments: list[Value]) -> Value:
     if name == "int":
         return float(truncate(to_number(arguments[0])))
     if name == "match":
-        found = run.compile_regex(texts[1]).search(texts[0])
-        run.variables["RSTART"] = float(found.start + 1) if found else 0.0
-        run.variables["RLENGTH"] = float(found.end - found.start) if found else -1.0
+        match = run.compile_regex(texts[1]).search(texts[0])
+        run.variables["RSTART"] = float(match.start + 1) if match else 0.0
+        run.variables["RLENGTH"] = float(match.end - match.start) if match else -1.0
         return run.variables["RSTART"]
     raise AwkError(f"hasim does not model awk's function {name}", 3)

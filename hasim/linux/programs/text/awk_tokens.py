@@ -1,4 +1,4 @@
-"""Splitting of an awk program into tokens. A slash where no operator can be begins a regular expression."""
+"""The awk tokenizer. A slash starts a regular expression wherever an operator is not allowed."""
 
 from __future__ import annotations
 
@@ -40,24 +40,24 @@ class AwkToken:
 
 
 def tokenize(source: str) -> list[AwkToken]:
-    found: list[AwkToken] = []
-    place = 0
-    while place < len(source):
-        before = found[-1] if found else None
+    tokens: list[AwkToken] = []
+    position = 0
+    while position < len(source):
+        before = tokens[-1] if tokens else None
         value = before is not None and (before.kind in ("number", "string", "name") or before.text in (")", "]", "$"))
-        if source[place] == "/" and not value:
-            match = re.compile(r"/((?:[^/\\\n]|\\.|\[[^\]]*\])*)/").match(source, place)
+        if source[position] == "/" and not value:
+            match = re.compile(r"/((?:[^/\\\n]|\\.|\[[^\]]*\])*)/").match(source, position)
             if match is None:
                 raise AwkError(f"unterminated regexp at source line 1\n source line: {source}")
-            found.append(AwkToken("regex", match[1].replace("\\/", "/")))
+            tokens.append(AwkToken("regex", match[1].replace("\\/", "/")))
         else:
-            match = _TOKEN.match(source, place)
+            match = _TOKEN.match(source, position)
             if match is None:
-                raise AwkError(f"syntax error at source line 1 near {source[place : place + 10]}")
+                raise AwkError(f"syntax error at source line 1 near {source[position : position + 10]}")
             if match.lastgroup != "blank":
-                found.append(AwkToken(match.lastgroup or "", match[0]))
-        place = match.end()
-    return found
+                tokens.append(AwkToken(match.lastgroup or "", match[0]))
+        position = match.end()
+    return tokens
 
 
 class AwkTokenReader:

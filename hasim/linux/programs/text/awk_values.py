@@ -79,14 +79,14 @@ def compare(left: Value, right: Value) -> int:
     """
     one: Value
     other: Value
-    if _numeric(left) and _numeric(right):
+    if _is_numeric(left) and _is_numeric(right):
         one, other = to_number(left), to_number(right)
         return (one > other) - (one < other)
     first, second = to_string(left), to_string(right)
     return (first > second) - (first < second)
 
 
-def _numeric(value: Value) -> bool:
+def _is_numeric(value: Value) -> bool:
     return not isinstance(value, str) or (isinstance(value, InputText) and (value == "" or _looks_numeric(value)))
 
 

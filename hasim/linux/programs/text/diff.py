@@ -21,12 +21,12 @@ _CONTEXT = 3
 @command("diff")
 def diff(context: MachineContext, arguments: list[str]) -> int:
     """diff [-u] [-q] [-b] [-w] [-i] FILE FILE; the status is 0 for equal, 1 for different files, 2 for an error."""
-    given = getopt(
+    parsed = getopt(
         "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), idle="a text", refused="B r N", status=2
     )
-    if len(given.operands) != 2:
+    if len(parsed.operands) != 2:
         raise CommandUsageError("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
-    first, second = given.operands
+    first, second = parsed.operands
     if context.tree.is_dir(resolve_operand(context, second)) and first != "-":
         second = f"{second.rstrip('/')}/{first.rpartition('/')[2]}"
     texts = []
@@ -35,48 +35,50 @@ def diff(context: MachineContext, arguments: list[str]) -> int:
             texts.append(context.stdin if name == "-" else read(context, name))
         except OSError as error:
             raise CommandUsageError(f"diff: {name}: {error.strerror}", 2) from None
-    return _compare(context, given, (first, second), texts)
+    return _compare(context, parsed, (first, second), texts)
 
 
-def _compare(context: MachineContext, given: ParsedOptions, names: tuple[str, str], texts: list[str]) -> int:
+def _compare(context: MachineContext, parsed: ParsedOptions, names: tuple[str, str], texts: list[str]) -> int:
     old, new = split_lines(texts[0]), split_lines(texts[1])
-    changes = _changes([_key(given, line) for line in old], [_key(given, line) for line in new])
+    changes = _compute_changes(
+        [_normalize_line(parsed, line) for line in old], [_normalize_line(parsed, line) for line in new]
+    )
     if not changes:
-        if "s" in given:
+        if "s" in parsed:
             context.out(f"Files {names[0]} and {names[1]} are identical\n")
         return 0
-    if given.has("q", "brief"):
+    if parsed.has("q", "brief"):
         context.out(f"Files {names[0]} and {names[1]} differ\n")
-    elif given.has("u", "U", "unified"):
+    elif parsed.has("u", "U", "unified"):
         for mark, name in zip(("---", "+++"), names, strict=True):
             entry = context.tree.find(resolve_operand(context, name))
             stamp = context.format_ctime(entry.mtime if entry else context.now)
             context.out(f"{mark} {name}\t{stamp}\n")
-        _unified(
+        _print_unified(
             context,
             old,
             new,
             changes,
-            parse_integer("diff", given.get("U") or str(_CONTEXT), "invalid context length", 2),
+            parse_integer("diff", parsed.get("U") or str(_CONTEXT), "invalid context length", 2),
         )
     else:
-        _normal(context, old, new, changes)
+        _print_normal(context, old, new, changes)
     return 1
 
 
-def _key(given: ParsedOptions, line: str) -> str:
-    if "w" in given:
+def _normalize_line(parsed: ParsedOptions, line: str) -> str:
+    if "w" in parsed:
         line = "".join(line.split())
-    elif "b" in given:
+    elif "b" in parsed:
         line = " ".join(line.split())
-    return line.lower() if given.has("i", "ignore-case") else line
+    return line.lower() if parsed.has("i", "ignore-case") else line
 
 
 _Change = tuple[int, int, int, int]
 """Lines [first, last) of the old text that are replaced by lines [first, last) of the new one."""
 
 
-def _changes(old: list[str], new: list[str]) -> list[_Change]:
+def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:
     """The smallest set of changes, found by the longest common subsequence of lines."""
     head = 0
     while head < min(len(old), len(new)) and old[head] == new[head]:
@@ -89,7 +91,7 @@ def _changes(old: list[str], new: list[str]) -> list[_Change]:
     for i in range(len(a) - 1, -1, -1):
         for j in range(len(b) - 1, -1, -1):
             table[i][j] = table[i + 1][j + 1] + 1 if a[i] == b[j] else max(table[i + 1][j], table[i][j + 1])
-    found: list[_Change] = []
+    changes: list[_Change] = []
     i = j = 0
     while i < len(a) or j < len(b):
         if i < len(a) and j < len(b) and a[i] == b[j]:
@@ -101,26 +103,28 @@ def _changes(old: list[str], new: list[str]) -> list[_Change]:
                 i += 1
             else:
                 j += 1
-        found.append((start_i + head, i + head, start_j + head, j + head))
-    return found
+        changes.append((start_i + head, i + head, start_j + head, j + head))
+    return changes
 
 
-def _normal(context: MachineContext, old: list[str], new: list[str], changes: list[_Change]) -> None:
+def _print_normal(context: MachineContext, old: list[str], new: list[str], changes: list[_Change]) -> None:
     for first, last, start, end in changes:
         letter = "a" if first == last else "d" if start == end else "c"
-        left = _range(first, last) if letter != "a" else str(first)
-        right = _range(start, end) if letter != "d" else str(start)
+        left = _format_range(first, last) if letter != "a" else str(first)
+        right = _format_range(start, end) if letter != "d" else str(start)
         context.out(f"{left}{letter}{right}\n")
         context.out("".join(f"< {line}\n" for line in old[first:last]))
         context.out("---\n" if letter == "c" else "")
         context.out("".join(f"> {line}\n" for line in new[start:end]))
 
 
-def _range(first: int, last: int) -> str:
+def _format_range(first: int, last: int) -> str:
     return str(last) if last == first + 1 else f"{first + 1},{last}"
 
 
-def _unified(context: MachineContext, old: list[str], new: list[str], changes: list[_Change], around: int) -> None:
+def _print_unified(
+    context: MachineContext, old: list[str], new: list[str], changes: list[_Change], around: int
+) -> None:
     groups: list[list[_Change]] = []
     for change in changes:
         if groups and change[0] - groups[-1][-1][1] <= 2 * around:
@@ -130,17 +134,17 @@ def _unified(context: MachineContext, old: list[str], new: list[str], changes: l
     for group in groups:
         first, start = max(group[0][0] - around, 0), max(group[0][2] - around, 0)
         last, end = min(group[-1][1] + around, len(old)), min(group[-1][3] + around, len(new))
-        context.out(f"@@ -{_span(first, last)} +{_span(start, end)} @@\n")
-        here = first
+        context.out(f"@@ -{_format_hunk_range(first, last)} +{_format_hunk_range(start, end)} @@\n")
+        position = first
         for change in group:
-            context.out("".join(f" {line}\n" for line in old[here : change[0]]))
+            context.out("".join(f" {line}\n" for line in old[position : change[0]]))
             context.out("".join(f"-{line}\n" for line in old[change[0] : change[1]]))
             context.out("".join(f"+{line}\n" for line in new[change[2] : change[3]]))
-            here = change[1]
-        context.out("".join(f" {line}\n" for line in old[here:last]))
+            position = change[1]
+        context.out("".join(f" {line}\n" for line in old[position:last]))
 
 
-def _span(first: int, last: int) -> str:
+def _format_hunk_range(first: int, last: int) -> str:
     count = last - first
     return f"{first + 1}" if count == 1 else f"{first + (1 if count else 0)},{count}"
 
@@ -148,17 +152,17 @@ def _span(first: int, last: int) -> str:
 @command("cmp")
 def cmp(context: MachineContext, arguments: list[str]) -> int:
     """cmp [-s] FILE FILE"""
-    given = getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
-    texts, status = read_inputs(context, "cmp", given.operands[:2])
+    parsed = getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
+    texts, status = read_inputs(context, "cmp", parsed.operands[:2])
     if status or len(texts) < 2:
         return 2
-    (first, one), (second, two) = texts
-    if one == two:
+    (first, first_text), (second, second_text) = texts
+    if first_text == second_text:
         return 0
-    if not given.has("s", "quiet", "silent"):
-        same = next((i for i, (a, b) in enumerate(zip(one, two, strict=False)) if a != b), None)
+    if not parsed.has("s", "quiet", "silent"):
+        same = next((i for i, (a, b) in enumerate(zip(first_text, second_text, strict=False)) if a != b), None)
         if same is None:
-            context.err(f"cmp: EOF on {first if len(one) < len(two) else second}\n")
+            context.err(f"cmp: EOF on {first if len(first_text) < len(second_text) else second}\n")
         else:
-            context.out(f"{first} {second} differ: char {same + 1}, line {one[:same].count(chr(10)) + 1}\n")
+            context.out(f"{first} {second} differ: char {same + 1}, line {first_text[:same].count(chr(10)) + 1}\n")
     return 1

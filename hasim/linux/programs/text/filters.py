@@ -23,21 +23,21 @@ from hasim.linux.programs.machine_context import MachineContext
 @command("cat")
 def cat(context: MachineContext, arguments: list[str]) -> int:
     """cat [-nbsETA] [FILE...]"""
-    given = getopt("cat", arguments, "nbsETAet", ("number", "show-all"), refused="v")
-    texts, status = read_inputs(context, "cat", given.operands)
+    parsed = getopt("cat", arguments, "nbsETAet", ("number", "show-all"), refused="v")
+    texts, status = read_inputs(context, "cat", parsed.operands)
     number = 0
     for _, text in texts:
-        if not given.options:
+        if not parsed.options:
             context.out(text)
             continue
         blank = False
         for line in text.splitlines(keepends=True):
             again, blank = blank and line == "\n", line == "\n"
-            if again and "s" in given:
+            if again and "s" in parsed:
                 continue
-            shown = line.replace("\t", "^I") if given.has("T", "A", "show-all", "t") else line
-            shown = shown.replace("\n", "$\n") if given.has("E", "A", "show-all", "e") else shown
-            if given.has("n", "number") or ("b" in given and line.strip("\n")):
+            shown = line.replace("\t", "^I") if parsed.has("T", "A", "show-all", "t") else line
+            shown = shown.replace("\n", "$\n") if parsed.has("E", "A", "show-all", "e") else shown
+            if parsed.has("n", "number") or ("b" in parsed and line.strip("\n")):
                 number += 1
                 shown = f"{number:6d}\t{shown}"
             context.out(shown)
@@ -47,31 +47,36 @@ def cat(context: MachineContext, arguments: list[str]) -> int:
 @command("less", "more")
 def pager(context: MachineContext, arguments: list[str]) -> int:
     """less or more: prints the whole text, since there is no terminal to scroll in."""
-    texts, status = read_inputs(context, "less", [each for each in arguments if not each.startswith(("-", "+"))])
+    texts, status = read_inputs(
+        context, "less", [argument for argument in arguments if not argument.startswith(("-", "+"))]
+    )
     for _, text in texts:
         context.out(text)
     return status
 
 
-def _count(name: str, given: str) -> tuple[int, str]:
-    match = re.fullmatch(r"([-+]?)(\d+)", given)
+def _parse_count(name: str, parsed: str) -> tuple[int, str]:
+    match = re.fullmatch(r"([-+]?)(\d+)", parsed)
     if match is None:
-        raise CommandUsageError(f"{name}: invalid number of lines: '{given}'")
+        raise CommandUsageError(f"{name}: invalid number of lines: '{parsed}'")
     return int(match[2]), match[1]
 
 
-def _old_style(arguments: list[str]) -> list[str]:
+def _expand_count_options(arguments: list[str]) -> list[str]:
     """Replace an option such as ``-5`` by ``-n 5``, unless it is the value of ``-n`` or ``-c``."""
     before = ["", *arguments]
     plain = (last not in ("-n", "-c") for last in before)
-    return [f"-n{w[1:]}" if own and re.fullmatch(r"-\d+", w) else w for w, own in zip(arguments, plain, strict=False)]
+    return [
+        f"-n{word[1:]}" if is_option and re.fullmatch(r"-\d+", word) else word
+        for word, is_option in zip(arguments, plain, strict=False)
+    ]
 
 
-def _with_headings(
-    context: MachineContext, given: ParsedOptions, texts: list[tuple[str, str]], cut: Callable[[str], str]
+def _print_with_headings(
+    context: MachineContext, parsed: ParsedOptions, texts: list[tuple[str, str]], cut: Callable[[str], str]
 ) -> None:
     for index, (name, text) in enumerate(texts):
-        if "v" in given or (len(texts) > 1 and not given.has("q", "quiet")):
+        if "v" in parsed or (len(texts) > 1 and not parsed.has("q", "quiet")):
             shown = "standard input" if name == "-" else name
             context.out(f"{chr(10) if index else ''}==> {shown} <==\n")
         context.out(cut(text))
@@ -80,10 +85,10 @@ def _with_headings(
 @command("head")
 def head(context: MachineContext, arguments: list[str]) -> int:
     """head [-n NUMBER | -c NUMBER] [FILE...]"""
-    given = getopt("head", _old_style(arguments), "n:c:qv", ("lines=", "bytes=", "quiet"))
-    texts, status = read_inputs(context, "head", given.operands)
-    size = given.get("c") or given.get("bytes")
-    count, sign = _count("head", size or given.get("n") or given.get("lines") or "10")
+    parsed = getopt("head", _expand_count_options(arguments), "n:c:qv", ("lines=", "bytes=", "quiet"))
+    texts, status = read_inputs(context, "head", parsed.operands)
+    size = parsed.get("c") or parsed.get("bytes")
+    count, sign = _parse_count("head", size or parsed.get("n") or parsed.get("lines") or "10")
 
     def cut(text: str) -> str:
         if size:
@@ -91,17 +96,17 @@ def head(context: MachineContext, arguments: list[str]) -> int:
         lines = text.splitlines(keepends=True)
         return "".join(lines[:-count] if sign == "-" and count else lines[: 0 if sign == "-" else count])
 
-    _with_headings(context, given, texts, cut)
+    _print_with_headings(context, parsed, texts, cut)
     return status
 
 
 @command("tail")
 def tail(context: MachineContext, arguments: list[str]) -> int:
     """tail [-n NUMBER] [-f] [FILE...]; ``-f`` does not wait for more text."""
-    given = getopt("tail", _old_style(arguments), "n:c:qv", ("lines=", "quiet"), idle="f F follow? retry")
-    texts, status = read_inputs(context, "tail", given.operands)
-    size = given.get("c")
-    count, sign = _count("tail", size or given.get("n") or given.get("lines") or "10")
+    parsed = getopt("tail", _expand_count_options(arguments), "n:c:qv", ("lines=", "quiet"), idle="f F follow? retry")
+    texts, status = read_inputs(context, "tail", parsed.operands)
+    size = parsed.get("c")
+    count, sign = _parse_count("tail", size or parsed.get("n") or parsed.get("lines") or "10")
 
     def cut(text: str) -> str:
         if size:
@@ -109,33 +114,33 @@ def tail(context: MachineContext, arguments: list[str]) -> int:
         lines = text.splitlines(keepends=True)
         return "".join(lines[max(count - 1, 0) :] if sign == "+" else lines[len(lines) - min(count, len(lines)) :])
 
-    _with_headings(context, given, texts, cut)
+    _print_with_headings(context, parsed, texts, cut)
     return status
 
 
 @command("wc")
 def wc(context: MachineContext, arguments: list[str]) -> int:
     """wc [-lwcm] [FILE...]"""
-    given = getopt("wc", arguments, "lwcm", ("lines", "words", "bytes", "chars"))
-    texts, status = read_inputs(context, "wc", given.operands)
-    rows = [(name if given.operands else "", _counts(text)) for name, text in texts]
+    parsed = getopt("wc", arguments, "lwcm", ("lines", "words", "bytes", "chars"))
+    texts, status = read_inputs(context, "wc", parsed.operands)
+    rows = [(name if parsed.operands else "", _count_text(text)) for name, text in texts]
     total = tuple(map(sum, zip(*(counts for _, counts in rows), strict=True))) if rows else (0, 0, 0, 0)
-    if len(given.operands) > 1:
+    if len(parsed.operands) > 1:
         rows.append(("total", (total[0], total[1], total[2], total[3])))
-    wanted = [
+    columns = [
         index
         for index, names in enumerate((("l", "lines"), ("w", "words"), ("m", "chars"), ("c", "bytes")))
-        if given.has(*names)
+        if parsed.has(*names)
     ]
-    wanted = wanted or [0, 1, 3]
-    single = len(wanted) == 1 and len(rows) == 1
-    width = 1 if single else 7 if not given.operands or "-" in given.operands else len(str(total[3]))
+    columns = columns or [0, 1, 3]
+    single = len(columns) == 1 and len(rows) == 1
+    width = 1 if single else 7 if not parsed.operands or "-" in parsed.operands else len(str(total[3]))
     for name, counts in rows:
-        context.out(" ".join(f"{counts[index]:{width}d}" for index in wanted) + (f" {name}" if name else "") + "\n")
+        context.out(" ".join(f"{counts[index]:{width}d}" for index in columns) + (f" {name}" if name else "") + "\n")
     return status
 
 
-def _counts(text: str) -> tuple[int, int, int, int]:
+def _count_text(text: str) -> tuple[int, int, int, int]:
     return text.count("\n"), len(text.split()), len(text), len(text.encode())
 
 
@@ -147,20 +152,20 @@ _BLANKS = r"[ \t\n]*[^ \t\n]+"
 @command("sort")
 def sort(context: MachineContext, arguments: list[str]) -> int:
     """sort [-nrufVhbs] [-k FIELD[,FIELD][nrfVhb]] [-t SEPARATOR] [-o FILE] [FILE...]; sorts as in the C locale."""
-    given = getopt("sort", arguments, "nrufbVhsk:t:o:", ("unique", "reverse", "numeric-sort", "key="), status=2)
-    texts, status = read_inputs(context, "sort", given.operands)
+    parsed = getopt("sort", arguments, "nrufbVhsk:t:o:", ("unique", "reverse", "numeric-sort", "key="), status=2)
+    texts, status = read_inputs(context, "sort", parsed.operands)
     lines = [line for _, text in texts for line in split_lines(text)]
     long = {"unique": "u", "reverse": "r", "numeric-sort": "n"}
-    flags = frozenset(long.get(name, name) for name, _ in given.options)
-    keys = [_SortKey.parse(text, flags) for text in (*given.get_all("k"), *given.get_all("key"))]
-    order = _Order(keys or [_SortKey(0, None, flags)], flags, given.get("t"))
+    flags = frozenset(long.get(name, name) for name, _ in parsed.options)
+    keys = [_SortKey.parse(text, flags) for text in (*parsed.get_all("k"), *parsed.get_all("key"))]
+    order = _Order(keys or [_SortKey(0, None, flags)], flags, parsed.get("t"))
     spend(_COMPARISON * len(lines) * len(lines).bit_length())
     lines.sort(key=cmp_to_key(order.compare))
     if "u" in flags:
         lines = [line for index, line in enumerate(lines) if not index or order.by_keys(lines[index - 1], line)]
     text = "".join(line + "\n" for line in lines)
-    if given.get("o"):
-        context.files.write(resolve_operand(context, given.get("o")), text)
+    if parsed.get("o"):
+        context.files.write(resolve_operand(context, parsed.get("o")), text)
     else:
         context.out(text)
     return 2 if status else 0
@@ -176,11 +181,11 @@ class _SortKey:
 
     @classmethod
     def parse(cls, text: str, common: frozenset[str]) -> _SortKey:
-        own = frozenset(re.sub(r"[\d.,]", "", text))
+        key_flags = frozenset(re.sub(r"[\d.,]", "", text))
         first, _, last = re.sub(r"[a-zA-Z]", "", text).partition(",")
         if not re.fullmatch(r"[1-9]\d*(\.\d+)?", first) or not re.fullmatch(r"(\d+(\.\d+)?)?", last):
             raise CommandUsageError(f"sort: invalid number at field start: invalid count at start of '{text}'", 2)
-        return cls(int(first.split(".")[0]) - 1, int(last.split(".")[0]) if last else None, own or common)
+        return cls(int(first.split(".")[0]) - 1, int(last.split(".")[0]) if last else None, key_flags or common)
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,19 +227,19 @@ class _Order:
 @command("uniq")
 def uniq(context: MachineContext, arguments: list[str]) -> int:
     """uniq [-cdui] [FILE]"""
-    given = getopt("uniq", arguments, "cdui", ("count", "repeated", "unique", "ignore-case"))
-    texts, status = read_inputs(context, "uniq", given.operands[:1])
+    parsed = getopt("uniq", arguments, "cdui", ("count", "repeated", "unique", "ignore-case"))
+    texts, status = read_inputs(context, "uniq", parsed.operands[:1])
     runs: list[tuple[str, int]] = []
     for line in (line for _, text in texts for line in split_lines(text)):
-        fold = given.has("i", "ignore-case")
+        fold = parsed.has("i", "ignore-case")
         if runs and (runs[-1][0] == line or (fold and runs[-1][0].lower() == line.lower())):
             runs[-1] = (runs[-1][0], runs[-1][1] + 1)
         else:
             runs.append((line, 1))
     for line, count in runs:
-        if (given.has("d", "repeated") and count == 1) or (given.has("u", "unique") and count > 1):
+        if (parsed.has("d", "repeated") and count == 1) or (parsed.has("u", "unique") and count > 1):
             continue
-        context.out(f"{count:7d} {line}\n" if given.has("c", "count") else f"{line}\n")
+        context.out(f"{count:7d} {line}\n" if parsed.has("c", "count") else f"{line}\n")
     return status
 
 
@@ -246,40 +251,40 @@ _TR_CLASSES["alpha"] = _TR_CLASSES["upper"] + _TR_CLASSES["lower"]
 _TR_CLASSES["alnum"] = _TR_CLASSES["digit"] + _TR_CLASSES["alpha"]
 
 
-def _tr_set(text: str) -> str:
+def _expand_tr_set(text: str) -> str:
     escapes = {"n": "\n", "t": "\t", "r": "\r", "\\": "\\"}
-    result, place = "", 0
-    while place < len(text):
-        if match := re.compile(r"\[:(\w+):\]").match(text, place):
+    result, position = "", 0
+    while position < len(text):
+        if match := re.compile(r"\[:(\w+):\]").match(text, position):
             result += _TR_CLASSES.get(match[1], "")
-            place = match.end()
+            position = match.end()
             continue
-        char = text[place]
-        if char == "\\" and place + 1 < len(text):
-            place += 1
-            char = escapes.get(text[place], text[place])
-        if text[place + 1 : place + 2] == "-" and place + 2 < len(text):
-            result += "".join(map(chr, range(ord(char), ord(text[place + 2]) + 1)))
-            place += 2
+        char = text[position]
+        if char == "\\" and position + 1 < len(text):
+            position += 1
+            char = escapes.get(text[position], text[position])
+        if text[position + 1 : position + 2] == "-" and position + 2 < len(text):
+            result += "".join(map(chr, range(ord(char), ord(text[position + 2]) + 1)))
+            position += 2
         else:
             result += char
-        place += 1
+        position += 1
     return result
 
 
 @command("tr")
 def tr(context: MachineContext, arguments: list[str]) -> int:
     """tr [-cds] SET1 [SET2]"""
-    given = getopt("tr", arguments, "cCds", ("delete", "squeeze-repeats", "complement"), refused="t")
-    if not given.operands:
+    parsed = getopt("tr", arguments, "cCds", ("delete", "squeeze-repeats", "complement"), refused="t")
+    if not parsed.operands:
         raise CommandUsageError("tr: missing operand\nTry 'tr --help' for more information.")
-    first = _tr_set(given.operands[0])
-    second = _tr_set(given.operands[1]) if len(given.operands) > 1 else ""
-    delete, squeeze = given.has("d", "delete"), given.has("s", "squeeze-repeats")
+    first = _expand_tr_set(parsed.operands[0])
+    second = _expand_tr_set(parsed.operands[1]) if len(parsed.operands) > 1 else ""
+    delete, squeeze = parsed.has("d", "delete"), parsed.has("s", "squeeze-repeats")
     if not second and not delete and not squeeze:
-        shown = given.operands[0]
+        shown = parsed.operands[0]
         raise CommandUsageError(f"tr: missing operand after '{shown}'\nTwo strings must be given when translating.")
-    inverted = given.has("c", "C", "complement")
+    inverted = parsed.has("c", "C", "complement")
     table = (
         {char: second[min(index, len(second) - 1)] for index, char in reversed(list(enumerate(first)))}
         if second
@@ -301,7 +306,7 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _cut_ranges(text: str) -> Callable[[int], bool]:
+def _parse_cut_ranges(text: str) -> Callable[[int], bool]:
     ranges = []
     for part in text.split(","):
         match = re.fullmatch(r"(\d*)(-?)(\d*)", part)
@@ -316,23 +321,23 @@ def _cut_ranges(text: str) -> Callable[[int], bool]:
 @command("cut")
 def cut(context: MachineContext, arguments: list[str]) -> int:
     """cut -d SEPARATOR -f LIST | -c LIST [FILE...]"""
-    given = getopt("cut", arguments, "d:f:c:b:s", ("delimiter=", "fields=", "characters=", "only-delimited"))
-    separator = given.get("d") or given.get("delimiter", "\t")
-    fields = given.get("f") or given.get("fields")
-    characters = given.get("c") or given.get("characters") or given.get("b")
+    parsed = getopt("cut", arguments, "d:f:c:b:s", ("delimiter=", "fields=", "characters=", "only-delimited"))
+    separator = parsed.get("d") or parsed.get("delimiter", "\t")
+    fields = parsed.get("f") or parsed.get("fields")
+    characters = parsed.get("c") or parsed.get("characters") or parsed.get("b")
     if not fields and not characters:
         raise CommandUsageError(
             "cut: you must specify a list of bytes, characters, or fields\nTry 'cut --help' for more information."
         )
-    wanted = _cut_ranges(fields or characters)
-    texts, status = read_inputs(context, "cut", given.operands)
+    ranges = _parse_cut_ranges(fields or characters)
+    texts, status = read_inputs(context, "cut", parsed.operands)
     for line in (line for _, text in texts for line in split_lines(text)):
         if characters:
-            context.out("".join(char for number, char in enumerate(line, 1) if wanted(number)) + "\n")
+            context.out("".join(char for number, char in enumerate(line, 1) if ranges(number)) + "\n")
         elif separator in line:
-            parts = [part for number, part in enumerate(line.split(separator), 1) if wanted(number)]
+            parts = [part for number, part in enumerate(line.split(separator), 1) if ranges(number)]
             context.out(separator.join(parts) + "\n")
-        elif not given.has("s", "only-delimited"):
+        elif not parsed.has("s", "only-delimited"):
             context.out(line + "\n")
     return status
 
@@ -340,12 +345,12 @@ def cut(context: MachineContext, arguments: list[str]) -> int:
 @command("tee")
 def tee(context: MachineContext, arguments: list[str]) -> int:
     """tee [-a] [FILE...]"""
-    given = getopt("tee", arguments, "a", ("append",), idle="i")
+    parsed = getopt("tee", arguments, "a", ("append",), idle="i")
     context.out(context.stdin)
     status = 0
-    for operand in given.operands:
+    for operand in parsed.operands:
         try:
-            if given.has("a", "append"):
+            if parsed.has("a", "append"):
                 context.files.append(resolve_operand(context, operand), context.stdin)
             else:
                 context.files.write(resolve_operand(context, operand), context.stdin)
@@ -367,11 +372,11 @@ def tac(context: MachineContext, arguments: list[str]) -> int:
 @command("nl")
 def nl(context: MachineContext, arguments: list[str]) -> int:
     """nl [-b a|t] [FILE...]"""
-    given = getopt("nl", arguments, "b:")
-    texts, status = read_inputs(context, "nl", given.operands)
+    parsed = getopt("nl", arguments, "b:")
+    texts, status = read_inputs(context, "nl", parsed.operands)
     number = 0
     for line in (line for _, text in texts for line in split_lines(text)):
-        if line or given.get("b") == "a":
+        if line or parsed.get("b") == "a":
             number += 1
             context.out(f"{number:6d}\t{line}\n")
         else:

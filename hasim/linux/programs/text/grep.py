@@ -61,7 +61,7 @@ def grep(context: MachineContext, arguments: list[str]) -> int:
 
     The status is 0 if a line matches, 1 if none does, 2 for an error.
     """
-    given = getopt(
+    parsed = getopt(
         "grep",
         re.sub(r"(^|\0)-(\d+)(?=\0|$)", r"\1-C\2", "\0".join(arguments)).split("\0") if arguments else [],
         _SHORT,
@@ -69,7 +69,7 @@ def grep(context: MachineContext, arguments: list[str]) -> int:
         idle="color? colour?",
         status=2,
     )
-    return _Search(context, given).run()
+    return _Search(context, parsed).run()
 
 
 @command("egrep")
@@ -85,18 +85,20 @@ def fgrep(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Search:
-    def __init__(self, context: MachineContext, given: ParsedOptions) -> None:
+    def __init__(self, context: MachineContext, parsed: ParsedOptions) -> None:
         self.context = context
-        self.given = ParsedOptions([(_NAMES.get(name, name), value) for name, value in given.options], given.operands)
-        self.operands = list(given.operands)
-        self.kind = next((name for name, _ in reversed(self.given.options) if name in ("E", "F", "G", "P")), "G")
+        self.parsed = ParsedOptions(
+            [(_NAMES.get(name, name), value) for name, value in parsed.options], parsed.operands
+        )
+        self.operands = list(parsed.operands)
+        self.kind = next((name for name, _ in reversed(self.parsed.options) if name in ("E", "F", "G", "P")), "G")
         self.expressions = [self._pattern(text) for text in self._patterns()]
-        self.recursive = "r" in self.given
+        self.recursive = "r" in self.parsed
         self.trouble = False
 
     def _patterns(self) -> list[str]:
-        texts = self.given.get_all("e")
-        for name in self.given.get_all("f"):
+        texts = self.parsed.get_all("e")
+        for name in self.parsed.get_all("f"):
             texts += split_lines(self.context.tree.read(resolve_operand(self.context, name)))
         if not texts:
             if not self.operands:
@@ -112,20 +114,20 @@ class _Search:
         grammar = BASIC if self.kind == "G" else EGREP
         try:
             source = globbing.escape_regex(text) if self.kind == "F" else text
-            return compile_regex(source, grammar, ignore_case="i" in self.given)
+            return compile_regex(source, grammar, ignore_case="i" in self.parsed)
         except PatternError as fault:
             raise CommandUsageError(f"grep: {fault}", 2) from None
 
     def run(self) -> int:
         """Search all inputs and return the exit status."""
         sources = list(self._sources())
-        named = "H" in self.given or (("h" not in self.given) and (len(self.operands) > 1 or self.recursive))
-        found = False
+        named = "H" in self.parsed or (("h" not in self.parsed) and (len(self.operands) > 1 or self.recursive))
+        matched = False
         for name, text in sources:
-            found = self._file(name if named else "", name, text) or found
-        if found and "q" in self.given:
+            matched = self._file(name if named else "", name, text) or matched
+        if matched and "q" in self.parsed:
             return 0
-        return 2 if self.trouble else int(not found)
+        return 2 if self.trouble else int(not matched)
 
     def _sources(self) -> Iterator[tuple[str, str]]:
         for operand in self.operands or (["."] if self.recursive else ["-"]):
@@ -138,46 +140,46 @@ class _Search:
         tree, path = self.context.tree, resolve_operand(self.context, operand)
         if tree.is_dir(path) and self.recursive:
             base = tree.resolve(path.rstrip("/") or "/")
-            for each in tree.list_tree(base):
-                if tree.is_file(each) and self._is_wanted(each.rpartition("/")[2]):
-                    inside = each[len(base.rstrip("/")) :]
+            for descendant in tree.list_tree(base):
+                if tree.is_file(descendant) and self._is_wanted(descendant.rpartition("/")[2]):
+                    inside = descendant[len(base.rstrip("/")) :]
                     shown = operand.rstrip("/") + inside if self.operands else inside.lstrip("/")
-                    yield shown, tree.read(each)
+                    yield shown, tree.read(descendant)
             return
         try:
             yield operand, tree.read(normalize_path(path))
         except OSError as error:
             self.trouble = True
-            if "s" not in self.given:
+            if "s" not in self.parsed:
                 self.context.err(f"grep: {operand}: {error.strerror}\n")
 
     def _is_wanted(self, name: str) -> bool:
         """Whether a file found by a recursive search is to be searched, by --include and --exclude."""
-        included = self.given.get_all("include")
-        if included and not any(globbing.is_match(each, name) for each in included):
+        included = self.parsed.get_all("include")
+        if included and not any(globbing.is_match(pattern, name) for pattern in included):
             return False
-        return not any(globbing.is_match(each, name) for each in self.given.get_all("exclude"))
+        return not any(globbing.is_match(pattern, name) for pattern in self.parsed.get_all("exclude"))
 
     def _file(self, prefix: str, name: str, text: str) -> bool:
-        given, lines = self.given, split_lines(text)
-        wanted = [i for i, line in enumerate(lines) if self._is_found(line) != ("v" in given)]
-        if given.get("m"):
-            wanted = wanted[: parse_integer("grep", given.get("m"), "invalid max count", 2)]
-        if "q" in given:
-            return bool(wanted)
-        if "l" in given or "L" in given:
-            if bool(wanted) == ("l" in given):
+        parsed, lines = self.parsed, split_lines(text)
+        selected = [i for i, line in enumerate(lines) if self._is_found(line) != ("v" in parsed)]
+        if parsed.get("m"):
+            selected = selected[: parse_integer("grep", parsed.get("m"), "invalid max count", 2)]
+        if "q" in parsed:
+            return bool(selected)
+        if "l" in parsed or "L" in parsed:
+            if bool(selected) == ("l" in parsed):
                 self.context.out(name + "\n")
-        elif "c" in given:
-            self.context.out(f"{prefix}:{len(wanted)}\n" if prefix else f"{len(wanted)}\n")
+        elif "c" in parsed:
+            self.context.out(f"{prefix}:{len(selected)}\n" if prefix else f"{len(selected)}\n")
         else:
-            self._print(prefix, lines, wanted)
-        return bool(wanted)
+            self._print(prefix, lines, selected)
+        return bool(selected)
 
     def _print(self, prefix: str, lines: list[str], wanted: list[int]) -> None:
         before, after = (
             parse_integer(
-                "grep", self.given.get(name) or self.given.get("C") or "0", "invalid context length argument", 2
+                "grep", self.parsed.get(name) or self.parsed.get("C") or "0", "invalid context length argument", 2
             )
             for name in "BA"
         )
@@ -188,43 +190,46 @@ class _Search:
                 self.context.out("--\n")
             last = number
             mark = ":" if number in hits else "-"
-            head = (f"{prefix}{mark}" if prefix else "") + (f"{number + 1}{mark}" if "n" in self.given else "")
-            if "o" in self.given:
+            head = (f"{prefix}{mark}" if prefix else "") + (f"{number + 1}{mark}" if "n" in self.parsed else "")
+            if "o" in self.parsed:
                 self._matches(head, lines[number])
             else:
                 self.context.out(f"{head}{lines[number]}\n")
 
     def _matches(self, head: str, line: str) -> None:
-        if "v" in self.given:
+        if "v" in self.parsed:
             return
-        place = 0
-        while (found := self._next(line, place)) is not None:
-            start, place = found
-            if place > start:
-                self.context.out(f"{head}{line[start:place]}\n")
+        position = 0
+        while (span := self._next(line, position)) is not None:
+            start, position = span
+            if position > start:
+                self.context.out(f"{head}{line[start:position]}\n")
             else:
-                place += 1
+                position += 1
 
     def _is_found(self, line: str) -> bool:
-        if "x" in self.given:
-            return any(each.is_full_match(line) for each in self.expressions)
-        if "w" in self.given:
+        if "x" in self.parsed:
+            return any(regex.is_full_match(line) for regex in self.expressions)
+        if "w" in self.parsed:
             return self._next(line, 0) is not None
-        return any(each.is_found_in(line) for each in self.expressions)
+        return any(regex.is_found_in(line) for regex in self.expressions)
 
     def _next(self, line: str, start: int) -> tuple[int, int] | None:
-        """The start and end of the next match: of all expressions the first match, and of those the longest."""
-        if "x" in self.given:
+        """Return the span of the leftmost-longest match among all patterns."""
+        if "x" in self.parsed:
             return (0, len(line)) if start == 0 and self._is_found(line) else None
-        if "w" not in self.given:
-            found = [(match.start, -match.end) for each in self.expressions if (match := each.search(line, start))]
-            return (min(found)[0], -min(found)[1]) if found else None
-        for place in range(start, len(line) + 1):
+        if "w" not in self.parsed:
+            spans = [(match.start, -match.end) for regex in self.expressions if (match := regex.search(line, start))]
+            return (min(spans)[0], -min(spans)[1]) if spans else None
+        for position in range(start, len(line) + 1):
             ends = [
-                end for each in self.expressions for end in each.find_ends(line, place) if _is_word(line, place, end)
+                end
+                for regex in self.expressions
+                for end in regex.find_ends(line, position)
+                if _is_word(line, position, end)
             ]
             if ends:
-                return place, max(ends)
+                return position, max(ends)
         return None
 
 

@@ -18,35 +18,37 @@ _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file
 @command("sed")
 def sed(context: MachineContext, arguments: list[str]) -> int:
     """sed [-n] [-E|-r] [-i[SUFFIX]] [-e SCRIPT]... [SCRIPT] [FILE...]"""
-    arguments = [f"--in-place={each[2:]}" if re.fullmatch(r"-i.*", each) else each for each in arguments]
-    given = getopt("sed", arguments, "ne:Erf:", _LONG, refused="s separate z u")
-    operands = list(given.operands)
-    scripts = [*given.get_all("e"), *given.get_all("expression")]
+    arguments = [f"--in-place={item[2:]}" if re.fullmatch(r"-i.*", item) else item for item in arguments]
+    parsed = getopt("sed", arguments, "ne:Erf:", _LONG, refused="s separate z u")
+    operands = list(parsed.operands)
+    scripts = [*parsed.get_all("e"), *parsed.get_all("expression")]
     scripts += [
-        context.tree.read(resolve_operand(context, name)) for name in (*given.get_all("f"), *given.get_all("file"))
+        context.tree.read(resolve_operand(context, name)) for name in (*parsed.get_all("f"), *parsed.get_all("file"))
     ]
     if not scripts:
         if not operands:
             raise CommandUsageError("Usage: sed [OPTION]... {script-only-if-no-other-script} [input-file]...")
         scripts = [operands.pop(0)]
-    quiet, extended = given.has("n", "quiet", "silent"), given.has("E", "r", "regexp-extended")
+    quiet, extended = parsed.has("n", "quiet", "silent"), parsed.has("E", "r", "regexp-extended")
     text = "\n".join(scripts)
     try:
         parse_script(text, extended)
-        if "in-place" in given:
-            return _in_place(context, text, extended, quiet, operands, given.get("in-place"))
+        if "in-place" in parsed:
+            return _edit_in_place(context, text, extended, quiet, operands, parsed.get("in-place"))
         texts, status = read_inputs(context, "sed", operands)
         files = _Files(context)
         output = _Output(files.open("/dev/stdout").pieces)
         editor = _Editor(parse_script(text, extended), quiet, files, output)
-        editor.run("".join(each for _, each in texts))
+        editor.run("".join(item for _, item in texts))
         files.save()
     except SedError as fault:
         raise CommandUsageError(f"sed: {fault}") from None
     return editor.status or 2 * status
 
 
-def _in_place(context: MachineContext, text: str, extended: bool, quiet: bool, operands: list[str], suffix: str) -> int:
+def _edit_in_place(
+    context: MachineContext, text: str, extended: bool, quiet: bool, operands: list[str], suffix: str
+) -> int:
     if not operands:
         raise CommandUsageError("sed: no input files")
     status, files = 0, _Files(context)
@@ -124,11 +126,11 @@ class _Files:
                 self.context.files.write(path, output.text)
 
 
-def _all(commands: list[SedCommand]) -> Iterator[SedCommand]:
+def _walk_commands(commands: list[SedCommand]) -> Iterator[SedCommand]:
     """The commands of a script, including those in braces."""
-    for each in commands:
-        yield each
-        yield from _all(each.body)
+    for instruction in commands:
+        yield instruction
+        yield from _walk_commands(instruction.body)
 
 
 class _Quit(Exception):
@@ -161,9 +163,9 @@ class _Editor:
         self.quiet = quiet
         self.files = files
         self.output = output
-        for each in _all(commands):
-            if each.name == "w" or "w" in each.flags:
-                files.open(each.text)
+        for instruction in _walk_commands(commands):
+            if instruction.name == "w" or "w" in instruction.flags:
+                files.open(instruction.text)
         self.status = 0
         self.hold = ""
         self.last_pattern: PosixRegex | None = None
@@ -230,8 +232,8 @@ class _Editor:
                 start = self._label(str(jump))
 
     def _label(self, name: str) -> int:
-        for index, each in enumerate(self.commands):
-            if (each.name, each.text) == (":", name):
+        for index, instruction in enumerate(self.commands):
+            if (instruction.name, instruction.text) == (":", name):
                 return index
         raise SedError(f"-e expression #1, char 0: can't find label for jump to `{name}'")
 
@@ -245,15 +247,15 @@ class _Editor:
         (self.files.open(name) if name else self.output).write(text + "\n" * (not unended), unended=unended)
 
     def _flush(self) -> None:
-        """Write what a and r have put off until the end of the cycle."""
+        """Write the output queued by the a and r commands."""
         for name, text in self.appended:
             self.output.write(self.files.read(text) if name == "r" else text)
 
     def _run(self, commands: list[SedCommand]) -> None:
-        for each in commands:
+        for instruction in commands:
             spend(_COMMAND, len(self.space) // 10)
-            if self._selected(each) != each.negated:
-                self._do(each)
+            if self._selected(instruction) != instruction.negated:
+                self._do(instruction)
 
     # -- addresses ---------------------------------------------------------------------------------------------
 
@@ -336,7 +338,7 @@ class _Editor:
         if name == "=":
             self.output.write(f"{self.number}\n")
         elif name == "l":
-            self.output.write(_listed(self.space))
+            self.output.write(_format_unambiguously(self.space))
         else:
             self._emit(self.space.partition("\n")[0] if name == "P" else self.space)
 
@@ -384,27 +386,27 @@ class _Editor:
     def _substitute(self, each: SedCommand) -> None:
         pattern = self._used(each.pattern)
         result: list[str] = []
-        place, count, changed = 0, 0, False
+        position, count, changed = 0, 0, False
         for match in pattern.find_all(self.space):
             count += 1
             if count < each.occurrence:
                 continue
-            new = _filled(each.replacement, match)
+            new = _expand_replacement(each.replacement, match)
             spend(1, len(new))
-            result += [self.space[place : match.start], new]
-            place, changed = match.end, True
+            result += [self.space[position : match.start], new]
+            position, changed = match.end, True
             if "g" not in each.flags:
                 break
         if changed:
             self.changed = True
-            self.space = "".join(result) + self.space[place:]
+            self.space = "".join(result) + self.space[position:]
             if "p" in each.flags:
                 self._emit(self.space)
             if "w" in each.flags:
                 self._emit(self.space, each.text)
 
 
-def _listed(text: str) -> str:
+def _format_unambiguously(text: str) -> str:
     """A text as the command l shows it: printable ASCII and escapes, in lines of at most 70 characters."""
     lines, line = "", ""
     for byte in text.encode():
@@ -415,7 +417,7 @@ def _listed(text: str) -> str:
     return f"{lines}{line}$\n"
 
 
-def _filled(pieces: tuple[str | int, ...], match: RegexMatch) -> str:
+def _expand_replacement(pieces: tuple[str | int, ...], match: RegexMatch) -> str:
     result, case, once = "", "", ""
     for piece in pieces:
         if isinstance(piece, str) and len(piece) == 2 and piece[0] == "\\" and piece[1] in "ULEul":

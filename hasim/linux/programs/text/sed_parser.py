@@ -257,14 +257,11 @@ class _Reader:
         return result + "\n"
 
     def _escaped(self) -> str:
-        """The character for an escape of GNU sed in an inserted text.
-
-        Afterwards the place is at the last character of the escape.
-        """
+        """Decode a GNU sed escape in inserted text, leaving the position at its last character."""
         number = re.compile(r"x([0-9A-Fa-f]{1,2})|d(\d{1,3})|o([0-7]{1,3})").match(self.text, self.place)
         if number:
             self.place = number.end() - 1
-            digits = next(each for each in number.groups() if each)
+            digits = next(group for group in number.groups() if group)
             return chr(int(digits, {"x": 16, "d": 10, "o": 8}[number[0][0]]) % 256)
         char = self.text[self.place]
         return {"a": "\a", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}.get(char, char)
@@ -286,7 +283,7 @@ class _Reader:
         if "w" in command.flags:
             command.text = self._file_name()
         command.pattern = self._regex(pattern, "I" in command.flags or "i" in command.flags)
-        command.replacement = _replacement(replacement)
+        command.replacement = _parse_replacement(replacement)
         if self._peek() not in ("", ";", "\n", "}", " ", "\t", "#"):
             self.place += 1
             raise self.fault("unknown option to `s'")
@@ -305,30 +302,30 @@ class _Reader:
         command.table = {ord(old): new for old, new in zip(first, second, strict=True)}
 
 
-def _replacement(text: str) -> tuple[str | int, ...]:
+def _parse_replacement(text: str) -> tuple[str | int, ...]:
     r"""The replacement of ``s``, as texts and the numbers of groups (0 for ``&``).
 
     The escapes \U, \L, \E, \u and \l are kept as texts of their own.
     """
     pieces: list[str | int] = []
-    place, plain = 0, ""
-    while place < len(text):
-        char = text[place]
-        if char == "&" or (char == "\\" and text[place + 1 : place + 2].isdigit()):
+    position, plain = 0, ""
+    while position < len(text):
+        char = text[position]
+        if char == "&" or (char == "\\" and text[position + 1 : position + 2].isdigit()):
             if plain:
                 pieces.append(plain)
             plain = ""
-            pieces.append(0 if char == "&" else int(text[place + 1]))
-            place += 1 if char == "&" else 2
-        elif char == "\\" and place + 1 < len(text):
-            following = text[place + 1]
+            pieces.append(0 if char == "&" else int(text[position + 1]))
+            position += 1 if char == "&" else 2
+        elif char == "\\" and position + 1 < len(text):
+            following = text[position + 1]
             if following in "ULEul":
                 pieces += [plain, "\\" + following] if plain else ["\\" + following]
                 plain = ""
             else:
                 plain += {"n": "\n", "t": "\t"}.get(following, following)
-            place += 2
+            position += 2
         else:
             plain += char
-            place += 1
+            position += 1
     return (*pieces, plain) if plain else tuple(pieces)
