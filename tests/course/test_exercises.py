@@ -13,7 +13,7 @@ from tests.support.exercise_cases import SETTLE, Inputs, cases
 
 CASES = cases()
 TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, TaskExercise)]
-QUESTIONS = [exercise for exercise in load_exercises().values() if isinstance(exercise, QuizExercise)]
+QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, QuizExercise)]
 
 
 def tried(task: TaskExercise, inputs: Inputs) -> Session:
@@ -100,7 +100,7 @@ def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
     assert len(expected) >= 2
 
 
-@pytest.mark.parametrize("question", QUESTIONS, ids=ids)
+@pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 def test_quiz_accepts_correct_and_tied_answers(quiz: QuizExercise) -> None:
     before = quiz.setup.create_session()
     after = quiz.apply_inputs(before)
@@ -135,7 +135,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
     assert SAID[name] == {resource: running[resource] for resource in SAID[name]}
 
 
-@pytest.mark.parametrize("question", QUESTIONS, ids=ids)
+@pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:
     before = quiz.setup.create_session()
