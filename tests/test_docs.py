@@ -15,6 +15,7 @@ import pytest
 
 from docs import lessons
 from docs.generators import modelled
+from hasim.course.notebooks import resolve_lesson_language
 from hasim.i18n import LANGUAGES
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
@@ -64,8 +65,9 @@ def test_every_relative_link_leads_somewhere(page: Path) -> None:
 
 def test_the_lessons_are_on_the_site_in_every_language() -> None:
     menu = (ROOT / "docs" / "index.md").read_text(encoding="utf-8")
-    assert [set(LANGUAGES)] * 2 == [set(lessons.LANGUAGES), set(lessons.LIVE)]
-    assert [f"lessons/{lang}/index" for lang in LANGUAGES] == re.findall(r"(?m)^lessons/\w+/index$", menu)
+    languages = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
+    assert [set(languages)] * 2 == [set(lessons.LANGUAGES), set(lessons.LIVE)]
+    assert [f"lessons/{lang}/index" for lang in languages] == re.findall(r"(?m)^lessons/\w+/index$", menu)
 
 
 @pytest.mark.packaging

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from hasim.course.notebooks import resolve_lesson_language
 from hasim.i18n import LANGUAGES
 from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, get_cell_output
 
@@ -23,7 +24,8 @@ TOLD = {
     "19-remote": {"wish": "web1", "web-dies": "node1", "web-back": "node1", "cleanup": "web1", "host-dies": "web1"},
 }
 """Where the text of a lesson says that something runs after a cell; the other lessons have tests of their own."""
-FOLDERS = [f"{lang}{tools}" for lang in LANGUAGES for tools in ("", "-pcs")]
+LESSON_LANGUAGES = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
+FOLDERS = [f"{lang}{tools}" for lang in LESSON_LANGUAGES for tools in ("", "-pcs")]
 
 
 def code(lang: str, lesson: str) -> list[tuple[str, str]]:
@@ -32,7 +34,7 @@ def code(lang: str, lesson: str) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize("lesson", LESSONS)
 def test_each_language_has_the_same_code(lesson: str) -> None:
-    for lang in LANGUAGES:
+    for lang in LESSON_LANGUAGES:
         assert code(lang, lesson) == code("en", lesson)
         assert code(f"{lang}-pcs", lesson) == code("en-pcs", lesson)
 
@@ -58,7 +60,7 @@ def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("lang", LESSON_LANGUAGES)
 @pytest.mark.parametrize("lesson", LESSONS)
 def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str, lessons: LessonRunner) -> None:
     """The "ja" run also compares the plots with the tools after every step."""
