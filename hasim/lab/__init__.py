@@ -1,17 +1,18 @@
-"""The lab: what a learner uses in a notebook.
+"""The notebook interface: the Board, the cell magics and the building blocks of lessons.
 
-============== ==========================================================================
-`Board`        buttons to break and repair a session's cluster, and pictures of it
-`%%on NODE`    a cell whose lines are typed on a node; `%%write NODE /PATH` saves a file
-`import_cluster`        a box for a configuration of one's own, and a Board of it
-`%%predict`    a cell that asks what it will do before it does it
-`demo`         the prepared lecture of a lesson, on a Board with a Next button
-`exercise`     an exercise with a cluster of its own, goals and hints
-`language`     the language of the lesson that is open
-`practice`     the exercise that comes back today
-`short_test`   eight questions, before and after the course
-`use`          choose the session that the cells work on, where there is no Board
-============== ==========================================================================
+================ ====================================================================
+`Board`          an animated diagram of a cluster, with controls to break and fix it
+``%%on``         run the commands of a cell on simulated nodes
+``%%write``      save a cell as a file on simulated nodes
+``%%predict``    ask for a prediction before running a cell
+`use`            select the session of the cell magics without creating a Board
+`import_cluster` import a real cluster's configuration and show it on a Board
+`demo`           show the prepared lecture of a lesson
+`exercise`       show an exercise with its own cluster, goals and hints
+`practice`       show the exercise that is due for review
+`short_test`     show the test that is taken before and after the course
+`language`       return the language of the open lesson
+================ ====================================================================
 """
 
 from importlib import import_module
@@ -39,7 +40,7 @@ __all__ = [
     "use",
 ]
 
-_PLACES = {
+_MODULES = {
     "Board": "hasim.lab.board",
     "import_cluster": "hasim.lab.lesson.import_cluster",
     "demo": "hasim.lab.lesson.demo",
@@ -58,13 +59,19 @@ def __dir__() -> list[str]:
 
 def __getattr__(name: str) -> Any:
     """Import a public name on first use, so that `hasim lab` starts without loading widgets or figures."""
-    if name in _PLACES:
-        return getattr(import_module(_PLACES[name]), name)
+    if name in _MODULES:
+        return getattr(import_module(_MODULES[name]), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
 
 
 def load_ipython_extension(ipython: object) -> None:
-    """`%load_ext hasim.lab`: make the cell magics known."""
+    """Register the cell magics. IPython calls this for ``%load_ext hasim.lab``.
+
+    Parameters
+    ----------
+    ipython : InteractiveShell
+        Ignored. The magics are registered with the running shell.
+    """
     from hasim.lab.magics.shell import register_magics
 
     register_magics()

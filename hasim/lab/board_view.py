@@ -133,7 +133,7 @@ class BoardView:
 
     def _on_progress(self, _: object) -> None:
         if self.controller.expanded and CELL.is_running:
-            self._listener.scroll_to(".hasim-live", beside=True)
+            self._listener.scroll_to(".hasim-live", docked_only=True)
         if not self.controller.hidden:
             try:
                 self.animator.show_first_frame(self.controller.session, self.title)

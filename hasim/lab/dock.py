@@ -1,8 +1,8 @@
-"""Tells the page which Boards exist, so that it can dock them beside the text of the notebook.
+"""Reports the Boards of this kernel to the JupyterLab extension, which docks them beside the notebook.
 
-The other end is the JupyterLab extension in `hasim/lab/labextensions`. The two communicate over one comm, which the
-page finds again after a reload. A front end without the extension refuses the comm; there, each Board stays in the
-output of its cell.
+The extension in `hasim/lab/labextensions` reconnects to the comm after a page reload. Front ends without it
+reject
+the comm and show each Board in the output of its cell.
 """
 
 from __future__ import annotations
@@ -20,21 +20,21 @@ from hasim.lab.board_view import BoardView
 COMM_TARGET = "hasim.stage"
 """The name of the comm, which the page listens for."""
 PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
-"""The media type of the output that takes the place of a docked Board in its cell."""
+"""The MIME type of the output that stands in for a docked Board in its cell."""
 
 
 class BoardDock:
-    """The Boards of this kernel, and which of them is in front: the one that was used last."""
+    """The docked Boards. The one that was used last is in front."""
 
     def __init__(self) -> None:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
         self._comm: Any = None
         self.resuming = False
-        """Whether Boards that are created resume the saved session of their cell."""
+        """Whether new Boards resume the saved session of their cell."""
 
     def add(self, view: BoardView) -> None:
-        """Add a Board in front. It replaces a Board of the same title, which comes from an earlier run of its cell."""
+        """Add a Board in front, replacing one of the same title from an earlier run of its cell."""
         for key, other in list(self._views.items()):
             if other is not view and other.title == view.title:
                 del self._views[key]
@@ -42,7 +42,7 @@ class BoardDock:
         self._bring_to_front(view)
 
     def show(self, view: BoardView) -> None:
-        """Bring a Board that was used to the front, unless it was replaced or merely follows the one in front."""
+        """Bring a Board to the front, unless it was replaced or only follows the session of the front one."""
         front = self._views.get(self._front)
         follows = (
             front is not None and front.controller.session is view.controller.session and not front.controller.is_stale
@@ -51,7 +51,7 @@ class BoardDock:
             self._bring_to_front(view)
 
     def activate(self, view: BoardView) -> None:
-        """Bring the Board that the learner has chosen to the front, and let the cells work on its session."""
+        """Bring a Board to the front and make the cell magics use its session."""
         if view.name in self._views:
             kernel.activate(view)
             self._bring_to_front(view)
@@ -65,22 +65,22 @@ class BoardDock:
         boards = [
             {
                 "key": key,
-                "title": self._get_tab_title(each),
-                "model": each.widget.model_id,
-                "lang": each.controller.lang,
-                "cell": each.cell_id,
+                "title": self._get_tab_title(view),
+                "model": view.widget.model_id,
+                "lang": view.controller.lang,
+                "cell": view.cell_id,
             }
-            for key, each in self._views.items()
+            for key, view in self._views.items()
         ]
         front = self._views.get(self._front)
         return {"boards": boards, "front": self._front, "large": front is not None and front.controller.large}
 
     def _get_tab_title(self, view: BoardView) -> str:
-        """What the tab of a Board says; the lessons call their session `session`, which tells a learner nothing."""
+        """Return the tab label. Lessons name their variable ``session``, which is shown as "Lesson"."""
         return translate("live.lesson", view.controller.lang) if view.title == "session" else view.title
 
     def send_state(self) -> None:
-        """Send the list of Boards to the page; does nothing outside of a notebook."""
+        """Send the list of Boards to the page. Does nothing outside a notebook."""
         if not hasattr(get_ipython(), "kernel"):
             return
         if self._comm is None:
@@ -91,7 +91,7 @@ class BoardDock:
             self._comm.send(self.get_state())
 
     def _on_message(self, message: dict[str, Any]) -> None:
-        """Choose the Board whose tab was clicked, or send the list of Boards to a page that was just opened."""
+        """Activate the Board whose tab was clicked, or send the state to a page that has just loaded."""
         view = self._views.get(message["content"]["data"].get("chosen", ""))
         if view is not None:
             self.activate(view)

@@ -1,4 +1,4 @@
-"""Showing something as an output of the cell that is running."""
+"""Access to the running IPython kernel: the current cell, its outputs and the notebook's variables."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -21,29 +21,29 @@ class CellState:
 CELL = CellState()
 
 
-def display_output(thing: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
-    """Display a widget, or data in several media types, of which the front end uses one that it knows."""
-    _ipython.display(thing, raw=isinstance(thing, Mapping), **options)
+def display_output(content: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
+    """Display a widget or a MIME bundle in the running cell."""
+    _ipython.display(content, raw=isinstance(content, Mapping), **options)
 
 
 def get_parent_message() -> Mapping[str, Any]:
-    """The message of the front end that the kernel is processing; empty if there is none."""
+    """Return the front-end message that the kernel is processing, or an empty mapping."""
     shell: Any = get_ipython()
     return (shell.get_parent() if hasattr(shell, "get_parent") else None) or {}
 
 
 def get_cell_id() -> str:
-    """The id of the cell that is running, "" where the front end does not tell it."""
+    """Return the id of the running cell, or "" if the front end does not send one."""
     return str((get_parent_message().get("metadata") or {}).get("cellId") or "")
 
 
-def find_variable_name(session: object, otherwise: str) -> str:
-    """The name of the notebook's variable that holds a session, or `otherwise` if there is none."""
-    names = getattr(get_ipython(), "user_ns", {})
-    return next((name for name, value in names.items() if value is session and name[0] != "_"), otherwise)
+def find_variable_name(session: object, default: str) -> str:
+    """Return the name of a notebook variable that holds `session`, or `default`."""
+    namespace = getattr(get_ipython(), "user_ns", {})
+    return next((name for name, value in namespace.items() if value is session and name[0] != "_"), default)
 
 
-def rebind_variables(before: object, now: object) -> None:
-    """Assign `now` to all variables of the notebook that hold `before`."""
-    names = getattr(get_ipython(), "user_ns", {})
-    names.update({name: now for name, value in names.items() if value is before and name[0] != "_"})
+def rebind_variables(old: object, new: object) -> None:
+    """Assign `new` to every notebook variable that holds `old`."""
+    namespace = getattr(get_ipython(), "user_ns", {})
+    namespace.update({name: new for name, value in namespace.items() if value is old and name[0] != "_"})

@@ -1,4 +1,4 @@
-"""What a learner finds on a Board, without a browser."""
+"""Helpers that read what a Board displays, without a browser."""
 
 from __future__ import annotations
 
@@ -13,32 +13,32 @@ from hasim.lab import Board
 
 
 def get_items(board: Board) -> dict[str, dict[str, str]]:
-    """What the picture shows at the end of its film: {node: {resource: the note beside it}}."""
+    """Return {node: {resource: note}} from the last frame of the diagram."""
     nodes = board.view.cluster_widget.view_data["frames"][-1]["nodes"]
     return {node["name"]: {item["id"]: item["note"] for item in node["resources"]} for node in nodes}
 
 
 def get_barred(board: Board) -> dict[str, list[str]]:
-    """What the picture says of things that failed on a node or may not run there: {node: ["resource: note"]}."""
+    """Return {node: ["resource: note"]} for failed and banned resources in the last frame."""
     nodes = board.view.cluster_widget.view_data["frames"][-1]["nodes"]
     return {
-        node["name"]: [f"{each['id']}: {each['note']}" for each in node["restrictions"]]
+        node["name"]: [f"{item['id']}: {item['note']}" for item in node["restrictions"]]
         for node in nodes
         if node["restrictions"]
     }
 
 
 def get_selectable(board: Board) -> list[str]:
-    """All that can be chosen in the picture, but for the links between its machines."""
+    """Return everything that can be selected in the diagram, except links."""
     scene = board.view.cluster_widget.view_data["frames"][-1]
     here = [item for node in scene["nodes"] for item in node["resources"]]
-    away = [each for node in scene["nodes"] for each in node["restrictions"]]
-    return [each["selection"] for each in (*scene["nodes"], *here, *scene["hosts"], *scene["inactive"], *away)]
+    away = [item for node in scene["nodes"] for item in node["restrictions"]]
+    return [item["selection"] for item in (*scene["nodes"], *here, *scene["hosts"], *scene["inactive"], *away)]
 
 
 def get_widget_states(board: Board) -> set[str]:
-    """All that the page knows of the Board as it is: the state of every widget in it, hidden ones too."""
-    states = (each.get_state().items() for each in _walk_widgets(board.view.widget))
+    """Return the state of every widget of a Board, including hidden ones, as JSON strings."""
+    states = (widget.get_state().items() for widget in _walk_widgets(board.view.widget))
     plain = ({name: value for name, value in state if name[0] != "_"} for state in states)
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 

@@ -41,7 +41,7 @@ PLOT_IN_VIEW = """() => {
 
 @dataclass(slots=True)
 class Journey:
-    """A fresh page, and what a learner does there. Errors of the page fail the test at its end."""
+    """A browser page and the actions of a learner on it. JavaScript errors fail the test when it ends."""
 
     page: Any
     server: Callable[[str], browser.NotebookServer]

@@ -32,10 +32,10 @@ _mirror_ids: list[str] = []
 def display_results() -> None:
     """Display the result for each session that the last cell changed, then preload modules for the next steps."""
     displayed = _pop_displayed_state()
-    for session, reel in _iter_sessions():
-        change = reel.finish()
+    for session, animator in _iter_sessions():
+        change = animator.finish()
         if change is not None and _is_visible_change(change, session):
-            _display_result(change, session, reel.lang, with_plot=displayed is not session.world)
+            _display_result(change, session, animator.lang, with_plot=displayed is not session.world)
     for module in PRELOADED:
         if module not in sys.modules:
             with suppress(RuntimeError):  # There is no event loop.
@@ -61,7 +61,7 @@ def render_overview(session: Session, lang: str) -> RenderedPlot:
 
 
 def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
-    """The sessions of the newest Boards, refreshed, or the one that is used without a Board."""
+    """Yield each session in use with its animator, after refreshing stale Boards."""
     for view in dict.fromkeys(kernel.CURRENT.views_by_session.values()):
         if view.controller.is_stale:
             view.controller.refresh()
@@ -71,9 +71,9 @@ def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
             yield view.controller.session, view.animator
     session = kernel.CURRENT.session
     if session is not None and kernel.CURRENT.view is None:
-        reel = _boardless_animators.setdefault(session.lang, ClusterAnimator(None, session.lang))
-        reel.show(session, "")
-        yield session, reel
+        animator = _boardless_animators.setdefault(session.lang, ClusterAnimator(None, session.lang))
+        animator.show(session, "")
+        yield session, animator
 
 
 def _pop_displayed_state() -> object:

@@ -40,7 +40,7 @@ def use(session: Session) -> None:
 
 
 def register_magics() -> None:
-    """Make the magics known to the running IPython, if there is one."""
+    """Register the magics and the cell hooks with the running IPython shell, if any."""
     shell: Any = get_ipython()
     if shell is not None:
         shell.register_magic_function(on, "cell", "on")
@@ -60,13 +60,13 @@ def predict(line: str, cell: str) -> None:
 
 
 def pre_run_cell(_: object = None) -> None:
-    """Called before each cell, so that everything that the cell does is one film."""
+    """Mark the start of a cell, whose steps are shown as one animation."""
     with RENDER_LOCK:  # Wait until the side panel has restored rcParams.
         CELL.is_running = True
 
 
 def post_run_cell(result: Any = None) -> None:
-    """Called after each cell: refresh the Boards whose session it changed, and display the result."""
+    """Refresh the Boards whose session the cell changed, and display the result."""
     try:
         kernel.refresh_stale_boards()
         cell_output.display_results()
@@ -77,7 +77,7 @@ def post_run_cell(result: Any = None) -> None:
 
 
 def _suggest_on_magic(cell: str) -> None:
-    """Say how a command is typed on a machine, if that is what the cell has, which Python does not understand."""
+    """Suggest ``%%on`` if a cell that is not valid Python starts with a shell command."""
     lines = [line.split() for line in cell.splitlines() if line.strip() and not line.lstrip().startswith("#")]
     session, words = kernel.CURRENT.session, lines[0] if lines else [""]
     if session is not None and not "".join(words[1:2]).startswith("=") and lookup(words[0]) is not None:
@@ -180,7 +180,7 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
 
 
 def _finish(outcome: StepOutcome) -> None:
-    """Let the cluster settle as after a click, and show it on the Board."""
+    """Let the cluster settle and show the outcome on the Board."""
     view = kernel.CURRENT.view
     if view is None or view.controller.auto:
         kernel.get_session().settle()

@@ -1,4 +1,4 @@
-"""Autosave: writes a Board's session to a file after each input, and offers to resume an earlier one."""
+"""Save a Board's branches after each input, and resume an earlier session from the file."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -36,14 +36,15 @@ class Predictions(Protocol):
 
 
 _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
-"""The autosave that writes to each file; if a cell is run again, its new Board takes the file over."""
+"""The autosave that writes to each file. Rerunning a cell hands the file to its new Board."""
 
 
 class Autosave:
-    """Keeps the session of a Board in a file.
+    """Writes the branches of a Board to a file.
 
-    `offer` is an earlier session that was found in the file, as long as it can be resumed. `notes` are messages for the
-    learner. `stopped` is the reason why nothing can be saved, "" while saving works.
+    `resumable` is an earlier session found in the file, `messages` are notices for the user, and `error` is the
+    reason
+    why saving fails, or "".
     """
 
     def __init__(self, state: BoardState, path: str, predictions: Predictions) -> None:
@@ -65,7 +66,7 @@ class Autosave:
 
     @property
     def has_other_start(self) -> bool:
-        """Whether the earlier session has a different starting point from the one on the Board."""
+        """Whether the resumable session has another initial state than the current one."""
         return self.resumable is not None and not has_same_start(self.resumable.header, self._state.session.header)
 
     @property
@@ -73,21 +74,21 @@ class Autosave:
         """The name of the file, without its folder."""
         return Path(self.journal.path).name
 
-    # -- what is there already --------------------------------------------------------------------------------------
+    # -- reading an existing file -----------------------------------------------------------------------------------
 
     def _read_existing(self) -> None:
-        """Read the file: an earlier session becomes the `offer`, a broken file is set aside."""
+        """Offer the session in an existing file for resuming, or archive the file if it is corrupt."""
         try:
-            found = self.journal.read()
+            contents = self.journal.read()
         except OSError as error:
             self._record_error(error)
             return
         except SessionError as error:
             self._set_aside("keep.aside.broken", error=error)
             return
-        if found is None or not (found.input_count or found.learner_metadata):
+        if contents is None or not (contents.input_count or contents.learner_metadata):
             return
-        self.resumable = found
+        self.resumable = contents
 
     def _set_aside(self, key: str, **fields: object) -> None:
         try:
@@ -98,10 +99,10 @@ class Autosave:
             self.resumable = None
             self.messages.append(translate(key, self._lang, file=name, **fields))
 
-    # -- keeping ----------------------------------------------------------------------------------------------------
+    # -- saving -----------------------------------------------------------------------------------------------------
 
     def watch_branches(self) -> None:
-        """Save the Board's present branches and watch them; needed after a fork or a switch."""
+        """Save the branches now and after every change. Call this again when the set of branches changes."""
         sessions = list(self._state.branches.sessions.values())
         self.close()
         self._watched = sessions
@@ -116,75 +117,75 @@ class Autosave:
         self._watched.clear()
 
     def save(self) -> None:
-        """Save the session after an input was done, undone or redone, unless the file has the same inputs and more."""
-        now = replace(
+        """Write the file, unless it already starts with the same inputs and has more."""
+        saved = replace(
             build_saved_state(self._state.branches, self._state.session.header), predictions=self._predictions.to_json()
         )
         if self.resumable is not None:
-            if is_prefix_of(now, self.resumable):
+            if is_prefix_of(saved, self.resumable):
                 return  # the file already has all of this
-            if _is_same(now, self.resumable):
+            if _is_same(saved, self.resumable):
                 self.resumable = None
-            elif _has_inputs(now):
+            elif _has_inputs(saved):
                 self._set_aside("keep.aside")
             else:
                 return
-        if self.resumable is None and (self._written or _has_inputs(now)):
-            self._write(now)
+        if self.resumable is None and (self._written or _has_inputs(saved)):
+            self._write(saved)
 
-    def _write(self, now: SavedState) -> None:
+    def _write(self, saved: SavedState) -> None:
         try:
-            self._write_journal(now)
+            self._write_journal(saved)
         except (OSError, ValueError) as error:  # ValueError: a text that cannot be encoded
             self._record_error(error)
         else:
             self.error, self._written = "", True
 
-    def _write_journal(self, now: SavedState) -> None:
-        """Write the file, or one of another name if another kernel saves its session in this one."""
+    def _write_journal(self, saved: SavedState) -> None:
+        """Write the file, or switch to another name if another kernel is using it."""
         try:
-            self.journal.save(now)
+            self.journal.save(saved)
         except JournalConflictError:
-            self.journal = self.journal.save_to_sibling(now)
+            self.journal = self.journal.save_to_sibling(saved)
             self.messages.append(translate("keep.claimed", self._lang, file=self.file_name))
 
     def _record_error(self, error: Exception) -> None:
         self.error = str(getattr(error, "strerror", None) or error)
 
     def archive(self) -> None:
-        """Copy the session's file to another name, before the Board shows another session."""
+        """Copy the file to another name before the Board opens another session."""
         if self._written:
             self._set_aside("keep.aside")
         self._written = False
 
-    # -- the learner's choice ---------------------------------------------------------------------------------------
+    # -- resuming ---------------------------------------------------------------------------------------------------
 
     def resume(self, progress: ProgressCallback) -> None:
-        """Restore the earlier session on the Board. If not all of it can be replayed, its file is set aside."""
-        found, self.resumable = self.resumable, None
-        if found is None:
+        """Restore the earlier session. Its file is archived if it cannot be replayed completely."""
+        contents, self.resumable = self.resumable, None
+        if contents is None:
             return
         try:
-            head = {**found.header, "lang": self._state.session.lang}
-            branches = restore_branches(found, head, self._lang, progress)
+            header = {**contents.header, "lang": self._state.session.lang}
+            branches = restore_branches(contents, header, self._lang, progress)
         except ReplayError as error:  # as after an upgrade: resume what can be replayed
             self._set_aside("keep.aside.part", error=error, count=len(error.partial_session.history))
             branches = BranchSet.from_sessions(
-                {found.current_name: error.partial_session}, found.current_name, self._lang
+                {contents.current_name: error.partial_session}, contents.current_name, self._lang
             )
         except Exception as error:  # the file must survive, and the Board must work
             report_error(error)
             self._set_aside("keep.aside.broken", error=error)
             return
-        if found.is_truncated:
+        if contents.is_truncated:
             self.messages.append(translate("keep.cut", self._lang))
         self.messages += describe_replay_mismatch(branches.current, self._lang)
         self._written = True
-        self._predictions.load_json(list(found.predictions))
+        self._predictions.load_json(list(contents.predictions))
         self._state.replace_branches(branches)
 
     def decline_resume(self) -> None:
-        """Decline the earlier session, which stays in a file of its own."""
+        """Archive the earlier session and start a new file."""
         if self.resumable is not None:
             self._set_aside("keep.aside")
             if self.resumable is None and not self.error:
@@ -193,18 +194,20 @@ class Autosave:
 
 
 def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
-    """A warning about a session whose replay ended differently from when it was saved; empty for any other."""
-    found = session.replay_mismatch
+    """Return a warning if a replay ended differently from the saved session, or an empty list."""
+    mismatch = session.replay_mismatch
     return (
-        [translate("keep.differs", lang, version=found.version, count=found.input_count)] if found is not None else []
+        [translate("keep.differs", lang, version=mismatch.version, count=mismatch.input_count)]
+        if mismatch is not None
+        else []
     )
 
 
-def build_saved_state(branches: BranchSet, head: Mapping[str, Any]) -> SavedState:
-    """The branches of a Board in the form in which they are saved."""
-    courses = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
-    shown = courses.pop(branches.name)
-    return SavedState(head, shown, tuple(courses.values()))
+def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> SavedState:
+    """Convert the branches to the form in which they are saved."""
+    logs = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
+    shown = logs.pop(branches.name)
+    return SavedState(header, shown, tuple(logs.values()))
 
 
 def _build_branch_log(name: str, session: Session) -> BranchLog:
@@ -212,59 +215,52 @@ def _build_branch_log(name: str, session: Session) -> BranchLog:
     return BranchLog(name, done, undone)
 
 
-def _has_inputs(now: SavedState) -> bool:
-    courses = (now.current, *now.others)
-    return any(name in now.header for name in LEARNER_KEYS) or any(each.done or each.undone for each in courses)
+def _has_inputs(saved: SavedState) -> bool:
+    logs = (saved.current, *saved.others)
+    return any(name in saved.header for name in LEARNER_KEYS) or any(log.done or log.undone for log in logs)
 
 
-def is_prefix_of(now: SavedState, found: JournalContents) -> bool:
-    """Whether the inputs so far are the first ones of the file, which has more: as when all cells are run again.
-
-    An answer or a verdict that only the file has is more, too.
-    """
-    done = [one.to_json() for one in now.current.done]
-    more = len(done) < found.input_count or any(name not in now.header for name in found.learner_metadata)
-    later = has_same_start(now.header, found.header) and more
-    return not now.others and later and done == list(found.done[: len(done)])
+def is_prefix_of(saved: SavedState, contents: JournalContents) -> bool:
+    """Return whether the file starts with these inputs and has more inputs or metadata, as after Run All."""
+    done = [session_input.to_json() for session_input in saved.current.done]
+    more = len(done) < contents.input_count or any(name not in saved.header for name in contents.learner_metadata)
+    later = has_same_start(saved.header, contents.header) and more
+    return not saved.others and later and done == list(contents.done[: len(done)])
 
 
-def _is_same(now: SavedState, found: JournalContents) -> bool:
+def _is_same(saved: SavedState, contents: JournalContents) -> bool:
     return (
-        has_same_start(now.header, found.header)
-        and not now.others
-        and [one.to_json() for one in now.current.done] == list(found.done)
+        has_same_start(saved.header, contents.header)
+        and not saved.others
+        and [session_input.to_json() for session_input in saved.current.done] == list(contents.done)
     )
 
 
 def restore_branches(
-    found: JournalContents, head: Mapping[str, Any], lang: str, progress: ProgressCallback
+    contents: JournalContents, header: Mapping[str, Any], lang: str, progress: ProgressCallback
 ) -> BranchSet:
-    """Replay the branches of a file.
-
-    Raises Unplayable if at least a beginning of the shown branch could be replayed, else SessionError or any other
-    error that an input can raise.
-    """
-    shown = Session.from_header(head)
-    done, undone = found.branches[found.current_name]
+    """Replay the branches of a file. Raises ReplayError if only part of the current branch can be replayed."""
+    current = Session.from_header(header)
+    done, undone = contents.branches[contents.current_name]
     played = 0
-    for data, end in zip((*done, *undone), (*found.checksums, *[""] * len(undone)), strict=False):
+    for data, end in zip((*done, *undone), (*contents.checksums, *[""] * len(undone)), strict=False):
         try:
-            shown.apply({**data, CHECKSUM_KEY: end})
+            current.apply({**data, CHECKSUM_KEY: end})
         except Exception as error:
             if played:
-                raise ReplayError(str(error), shown) from error
+                raise ReplayError(str(error), current) from error
             raise
         played += 1
-        progress(played, found.input_count)
-    sessions = {found.current_name: shown}
-    for name, (other_done, other_undone) in found.branches.items():
-        if name != found.current_name:
-            sessions[name] = _restore_branch(shown, name, (*other_done, *other_undone), (*done, *undone))
+        progress(played, contents.input_count)
+    sessions = {contents.current_name: current}
+    for name, (other_done, other_undone) in contents.branches.items():
+        if name != contents.current_name:
+            sessions[name] = _restore_branch(current, name, (*other_done, *other_undone), (*done, *undone))
             sessions[name].seek(len(other_done))
             played += len(other_done) + len(other_undone)
-            progress(played, found.input_count)
-    shown.seek(len(done))
-    return BranchSet.from_sessions(sessions, found.current_name, lang)
+            progress(played, contents.input_count)
+    current.seek(len(done))
+    return BranchSet.from_sessions(sessions, contents.current_name, lang)
 
 
 def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: tuple[Any, ...]) -> Session:

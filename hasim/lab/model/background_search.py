@@ -1,4 +1,4 @@
-"""The search for what takes a cluster down, in small steps: between two of them the kernel does everything else."""
+"""Run an outage search in short time slices, so that the kernel stays responsive."""
 
 from __future__ import annotations
 
@@ -17,26 +17,24 @@ from hasim.lab.model.playback import PlaybackLoop
 from hasim.session import Session
 
 TIME_SLICE: Final = 0.04
-"""Seconds after which the search lets others go first. A single event may take a little longer."""
+"""Seconds of work before the search yields to the event loop. One event may take longer."""
 PAUSE: Final = 0.01
-"""Seconds in which clicks are answered and cells begin to run."""
+"""Seconds between time slices."""
 TIME_BUDGET: Final = 30.0
-"""Seconds of work after which it rests until somebody wants more."""
+"""Seconds of work after which the search pauses until it is resumed."""
 MAX_FINDINGS: Final = 6
 """Findings that are shown."""
 
 
 class BackgroundSearch:
-    """Searches a copy of a session, so that the session itself may go on. `changed` is called after each step.
+    """Searches a fork of a session and calls `changed` after each time slice.
 
-    `ended` is whether there is nothing left to try, `error` what has ended it too early.
+    `error` describes the exception that ended the search, if any.
     """
 
     def __init__(self, session: Session, lang: str, changed: Callable[[], None]) -> None:
         self.initial_world = session.world
-        """The world that the search began with."""
         self.session = session.fork("")
-        """The copy; the findings happen to it."""
         self.analysis: OutageSearch | None = None
         self.is_finished = False
         self.error = ""
@@ -50,73 +48,72 @@ class BackgroundSearch:
 
     @property
     def is_running(self) -> bool:
-        """Whether it searches now."""
+        """Whether the search is running."""
         return bool(self._player.playing)
 
     def resume(self) -> None:
-        """Search for :data:`TIME_BUDGET` seconds of work, from where it was stopped."""
+        """Continue the search for up to `TIME_BUDGET` seconds of work."""
         self._remaining_seconds = TIME_BUDGET
         self._player.play("search", self._tick)
 
     def stop(self) -> None:
-        """Rest; what was found stays."""
+        """Pause the search and keep its findings."""
         self._player.stop()
 
     def _tick(self) -> bool:
-        begun = time.monotonic()
-        while not self.is_finished and time.monotonic() - begun < TIME_SLICE:
+        start = time.monotonic()
+        while not self.is_finished and time.monotonic() - start < TIME_SLICE:
             self.step()
-        self._remaining_seconds -= time.monotonic() - begun
+        self._remaining_seconds -= time.monotonic() - start
         self._changed()
         return not self.is_finished and self._remaining_seconds > 0
 
     def step(self) -> None:
-        """Try one more thing."""
+        """Perform one unit of work."""
         try:
             next(self._steps)
         except StopIteration:
             self.is_finished = True
-        except Exception as error:  # it stands where the findings do
+        except Exception as error:  # It is shown in place of the findings.
             self.is_finished, self.error = True, report_error(error)
-
-    # -- what is found ----------------------------------------------------------------------------------------------
 
     @property
     def findings(self) -> list[ExplainedFinding]:
-        """The worst findings until now, the most frightening first."""
+        """The most severe findings so far, worst first."""
         findings = rank_findings(self.analysis.list_findings())[:MAX_FINDINGS] if self.analysis is not None else []
         return [
-            replace(self._explained.get(each.trace.events, ExplainedFinding(each)), finding=each) for each in findings
+            replace(self._explained.get(finding.trace.events, ExplainedFinding(finding)), finding=finding)
+            for finding in findings
         ]
 
     def _iter_steps(self) -> Iterator[None]:
-        check = self.analysis = OutageSearch(self.session)
-        self.session = check.session
+        analysis = self.analysis = OutageSearch(self.session)
+        self.session = analysis.session
         yield
-        if not check.services:
+        if not analysis.services:
             return
         series = False
-        for each in check.run(lambda: True):
-            first, series = not series, bool(check.trace_search.injection_count)
-            if isinstance(each, FaultTrace) or (series and first) or (each.outages and not series):
-                yield from self._explain(check, series)
+        for result in analysis.run(lambda: True):
+            first, series = not series, bool(analysis.trace_search.injection_count)
+            if isinstance(result, FaultTrace) or (series and first) or (result.outages and not series):
+                yield from self._explain(analysis, series)
             yield
-        yield from self._explain(check, True)
+        yield from self._explain(analysis, True)
 
-    def _explain(self, check: OutageSearch, thoroughly: bool) -> Iterator[None]:
-        """Find the causes of what is shown; what would have helped takes longer, so all single faults come first."""
-        for told in self.findings:
-            way = told.finding.trace
-            if told.cause and (way.events in self._mitigated or not thoroughly):
+    def _explain(self, analysis: OutageSearch, thoroughly: bool) -> Iterator[None]:
+        """Find the cause of each finding and, with `thoroughly`, the slower-to-find change that prevents it."""
+        for explained in self.findings:
+            trace = explained.finding.trace
+            if explained.cause and (trace.events in self._mitigated or not thoroughly):
                 continue
-            cause = TraceDiagnoser(way, check.list_worlds(told.finding), check.services, self._lang)
-            if not told.cause:
-                told = self._explained[way.events] = replace(told, cause=cause.cause)
+            cause = TraceDiagnoser(trace, analysis.list_worlds(explained.finding), analysis.services, self._lang)
+            if not explained.cause:
+                explained = self._explained[trace.events] = replace(explained, cause=cause.cause)
                 yield
-            if way.events not in self._mitigated and thoroughly:
-                words = ""
-                for each in cause.try_mitigations():
-                    words = each
+            if trace.events not in self._mitigated and thoroughly:
+                prevention = ""
+                for attempt in cause.try_mitigations():
+                    prevention = attempt
                     yield
-                self._explained[way.events] = replace(told, prevention=words)
-                self._mitigated.add(way.events)
+                self._explained[trace.events] = replace(explained, prevention=prevention)
+                self._mitigated.add(trace.events)

@@ -1,4 +1,4 @@
-"""The branches of a Board: sessions that share their first inputs. A fork keeps the original's undone inputs."""
+"""The named branches of a Board's history, each a fork of a session."""
 
 from collections.abc import Mapping
 
@@ -7,11 +7,11 @@ from hasim.session import Session
 
 
 class BranchError(ValueError):
-    """A branch that cannot be made, renamed or deleted; the message says why, in the Board's language."""
+    """A branch cannot be created, renamed or deleted. The message is translated."""
 
 
 class BranchSet:
-    """The branches of a Board by name, and which of them is shown."""
+    """Sessions by branch name. `name` is the current branch."""
 
     def __init__(self, session: Session, lang: str) -> None:
         self._lang = lang
@@ -19,17 +19,17 @@ class BranchSet:
         self._sessions = {self.name: session}
 
     @classmethod
-    def from_sessions(cls, branches: Mapping[str, Session], shown: str, lang: str) -> "BranchSet":
-        """Create it from existing sessions by name, and the name of the one that is shown."""
-        made = cls(branches[shown], lang)
-        first = made.name
-        made._sessions = {name or first: branch for name, branch in branches.items()}
-        made.name = shown or first
-        return made
+    def from_sessions(cls, branches: Mapping[str, Session], current_name: str, lang: str) -> "BranchSet":
+        """Create a branch set from existing sessions."""
+        branch_set = cls(branches[current_name], lang)
+        first = branch_set.name
+        branch_set._sessions = {name or first: branch for name, branch in branches.items()}
+        branch_set.name = current_name or first
+        return branch_set
 
     @property
     def sessions(self) -> Mapping[str, Session]:
-        """The branches by name."""
+        """The sessions by branch name."""
         return self._sessions
 
     @property
@@ -39,15 +39,15 @@ class BranchSet:
 
     @property
     def current(self) -> Session:
-        """The branch that is shown."""
+        """The session of the current branch."""
         return self._sessions[self.name]
 
     def get(self, name: str) -> Session | None:
-        """The branch of that name, None for an unknown one."""
+        """Return the session of a branch, or None."""
         return self._sessions.get(name)
 
     def fork(self, name: str) -> Session:
-        """Fork the present branch and switch to the new one. Raises BranchError for an empty name or one in use."""
+        """Fork the current branch and switch to the fork. Raises BranchError if the name is empty or in use."""
         return self.add(name, self.current.fork(name))
 
     def add(self, name: str, session: Session) -> Session:
@@ -64,15 +64,17 @@ class BranchSet:
         return self.current
 
     def rename(self, name: str) -> Session:
-        """Rename the present branch. Raises BranchError for an empty name or one in use."""
+        """Rename the current branch. Raises BranchError if the name is empty or in use."""
         name = self._validate_name(name)
         self.current.name = name
-        self._sessions = {name if known == self.name else known: each for known, each in self._sessions.items()}
+        self._sessions = {
+            name if old_name == self.name else old_name: session for old_name, session in self._sessions.items()
+        }
         self.name = name
         return self.current
 
     def delete(self) -> Session:
-        """Delete the present branch and switch to the oldest other one. Raises BranchError if there is no other."""
+        """Delete the current branch and switch to the oldest remaining one. Raises BranchError if there is none."""
         if len(self._sessions) == 1:
             raise BranchError(translate("panel.travel.last", self._lang, name=self.name))
         del self._sessions[self.name]

@@ -1,4 +1,4 @@
-"""How the verbs depend on the session's state: which of them apply, and the arguments that follow from it."""
+"""Decide from the cluster's state which commands apply, and derive their arguments."""
 
 from collections.abc import Mapping
 
@@ -15,17 +15,17 @@ PRIMITIVE_VERBS = ("break", "failcount-set")
 
 
 def is_applicable(session: Session, key: str, name: str) -> bool:
-    """Whether the verb applies to that resource; most verbs always do."""
+    """Return whether the command `key` applies to the resource `name`."""
     if key in PROMOTION_VERBS:
-        found = _find_element(session, name)
-        return found is not None and is_promotable(found)
+        element = _find_element(session, name)
+        return element is not None and is_promotable(element)
     return key not in PRIMITIVE_VERBS or find_primitive(session, name) is not None
 
 
 def find_primitive(session: Session, name: str) -> Element | None:
-    """The primitive of that name, None for an unknown one."""
+    """Return the primitive with this id, or None."""
     cib = session.cib()
-    return next((each for each in list_primitives(cib) if each.id == name), None) if cib is not None else None
+    return next((element for element in list_primitives(cib) if element.id == name), None) if cib is not None else None
 
 
 def _find_element(session: Session, name: str) -> Element | None:
@@ -34,12 +34,12 @@ def _find_element(session: Session, name: str) -> Element | None:
 
 
 def derive_arguments(session: Session, key: str, chosen: Mapping[str, str]) -> dict[str, str]:
-    """The arguments that follow from the state: the command line that breaks something, or the operation that fails."""
-    found = find_primitive(session, chosen["target"]) if key in PRIMITIVE_VERBS else None
-    if key == "break" and found is not None and chosen["node"]:
-        return {"line": build_break_command(found, chosen["node"], session.world) or ""}
-    if key == "failcount-set" and found is not None:
-        return {"operation": get_monitor_key(found)}
+    """Return the arguments that the user does not enter, such as the command line that breaks a resource."""
+    element = find_primitive(session, chosen["target"]) if key in PRIMITIVE_VERBS else None
+    if key == "break" and element is not None and chosen["node"]:
+        return {"line": build_break_command(element, chosen["node"], session.world) or ""}
+    if key == "failcount-set" and element is not None:
+        return {"operation": get_monitor_key(element)}
     if key == "signal" and chosen["process"]:
         machine = session.world.machines[chosen["target"]]
         process = machine.find_process(int(chosen["process"]))
@@ -48,17 +48,23 @@ def derive_arguments(session: Session, key: str, chosen: Mapping[str, str]) -> d
 
 
 def get_monitor_key(element: Element) -> str:
-    """The primitive's first recurring monitor as its fail count names it: ``monitor_10000``."""
-    operations = [each for group in element.all("operations") for each in group.all("op")]
-    spans = [parse_duration(each.get("interval") or "0") for each in operations if each.get("name") == "monitor"]
-    return f"monitor_{next((span for span in spans if span), 10_000)}"
+    """Return the key of a primitive's first recurring monitor, such as ``monitor_10000``."""
+    operations = [operation for group in element.all("operations") for operation in group.all("op")]
+    intervals = [
+        parse_duration(operation.get("interval") or "0")
+        for operation in operations
+        if operation.get("name") == "monitor"
+    ]
+    return f"monitor_{next((interval for interval in intervals if interval), 10_000)}"
 
 
 def list_processes(session: Session, node: str) -> tuple[tuple[str, str], ...]:
-    """The processes of a node as (name and pid, pid), without the worker processes that a program has started."""
+    """Return (label, pid) for each process of a node, excluding worker processes."""
     machine = session.world.machines[node]
-    found = [each for each in machine.processes.by_pid.values() if not _is_worker(each, machine.processes.by_pid)]
-    return tuple((f"{each.name} ({each.pid})", str(each.pid)) for each in found) if machine.on else ()
+    processes = [
+        process for process in machine.processes.by_pid.values() if not _is_worker(process, machine.processes.by_pid)
+    ]
+    return tuple((f"{process.name} ({process.pid})", str(process.pid)) for process in processes) if machine.on else ()
 
 
 def _is_worker(process: Process, table: Mapping[int, Process]) -> bool:

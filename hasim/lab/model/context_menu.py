@@ -1,4 +1,4 @@
-"""The menu that opens beside a selected machine, resource or network path, with what can be done with it."""
+"""The items of the context menu for a node, resource, host or link in the diagram."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -15,32 +15,32 @@ from hasim.views.selection import Selection
 
 @dataclass(frozen=True, slots=True)
 class MenuItem:
-    """A menu entry: `key` identifies it within the menu, `label` is what the learner reads."""
+    """An entry of a context menu. `key` is unique within the menu."""
 
     key: str
     label: str
     action: Callable[[], None]
 
 
-def list_menu_items(controller: BoardController, pick: Selection) -> list[MenuItem]:
-    """The actions that are possible for a selection; none if it does not exist any more."""
-    made: dict[str, Callable[..., Iterator[MenuItem]]]
-    made = {
+def list_menu_items(controller: BoardController, selection: Selection) -> list[MenuItem]:
+    """Return the items for a selection, or none if it no longer exists."""
+    generators: dict[str, Callable[..., Iterator[MenuItem]]]
+    generators = {
         "node": _iter_node_items,
         "resource": _iter_resource_items,
         "host": _iter_host_items,
         "link": _iter_link_items,
     }
-    return list(made[pick.kind](controller, *pick.names))
+    return list(generators[selection.kind](controller, *selection.names))
 
 
-def format_menu_title(controller: BoardController, pick: Selection) -> str:
-    """The selection in words, as the title of its menu."""
-    if pick.kind == "link":
-        return translate("pick.link", controller.lang, one=pick.names[0], other=pick.names[1])
-    if pick.kind == "resource" and len(pick.names) == 2:
-        return translate("pick.resource", controller.lang, resource=pick.names[0], node=pick.names[1])
-    return pick.names[0]
+def format_menu_title(controller: BoardController, selection: Selection) -> str:
+    """Return the title of the menu for a selection."""
+    if selection.kind == "link":
+        return translate("pick.link", controller.lang, one=selection.names[0], other=selection.names[1])
+    if selection.kind == "resource" and len(selection.names) == 2:
+        return translate("pick.resource", controller.lang, resource=selection.names[0], node=selection.names[1])
+    return selection.names[0]
 
 
 def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
@@ -53,7 +53,7 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
 
 
 def _iter_machine_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
-    """The actions on a machine."""
+    """Yield the items for the power, processes, cables and disks of a node."""
     session, lang = controller.session, controller.lang
     if session.world.machines[node].power == "off":
         yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, True))
@@ -87,12 +87,15 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     if node and resource in list_killable(session, node):
         yield _create_kill_item(controller, resource, node)
     yield MenuItem("cleanup", translate("board.cleanup", lang), lambda: controller.cleanup(resource))
-    whole = find_top_level_id(cib, resource)
+    top_level_id = find_top_level_id(cib, resource)
     for target in session.nodes:
         if target != node:
-            yield from _iter_move_items(controller, whole, target)
-    if any(each.id.startswith("cli-") and each.get("rsc") == whole for each in cib.constraints.children):
-        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(whole))
+            yield from _iter_move_items(controller, top_level_id, target)
+    if any(
+        constraint.id.startswith("cli-") and constraint.get("rsc") == top_level_id
+        for constraint in cib.constraints.children
+    ):
+        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(top_level_id))
 
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
@@ -109,14 +112,14 @@ def _iter_host_items(controller: BoardController, host: str) -> Iterator[MenuIte
             yield _create_reachability_item(controller, node, host)
 
 
-def _iter_link_items(controller: BoardController, one: str, other: str) -> Iterator[MenuItem]:
+def _iter_link_items(controller: BoardController, node: str, other: str) -> Iterator[MenuItem]:
     session = controller.session
     if other in session.world.network.hosts:
-        yield _create_reachability_item(controller, one, other)
+        yield _create_reachability_item(controller, node, other)
         return
     for link, network in enumerate(session.world.network.links):
-        cut = frozenset((one, other)) in network.cuts
-        yield _create_fault_item(controller, "heal" if cut else "cut", link, between=[one, other])
+        cut = frozenset((node, other)) in network.cuts
+        yield _create_fault_item(controller, "heal" if cut else "cut", link, between=[node, other])
 
 
 def _create_kill_item(controller: BoardController, resource: str, node: str) -> MenuItem:
@@ -132,7 +135,7 @@ def _create_reachability_item(controller: BoardController, node: str, host: str)
 
 
 def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **where: object) -> MenuItem:
-    """The offer of a fault; with the number 1 for ``link`` it is one in the second network."""
+    """Return the item that injects a fault. `link` is 1 for the second network."""
     label = translate(f"panel.faults.{kind}", controller.lang)
     if not link:
         return MenuItem(kind, label, lambda: controller.fault(kind, **where))
@@ -141,8 +144,8 @@ def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **
 
 
 def find_top_level_id(cib: Cib, resource: str) -> str:
-    """The id of the group or clone that contains a resource and moves with it, or of the resource itself."""
-    for each in list_primitives(cib):
-        if resource in (element.id for element in each.lineage):
-            return each.lineage[-1].id
+    """Return the id of the outermost group or clone that contains a resource, or that of the resource."""
+    for primitive in list_primitives(cib):
+        if resource in (element.id for element in primitive.lineage):
+            return primitive.lineage[-1].id
     return resource

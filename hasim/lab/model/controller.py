@@ -80,7 +80,7 @@ class BoardController(BoardState):
         self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note)
 
     def freeze_sbd(self, node: str) -> None:
-        """Freeze sbd on the node, so that nothing feeds its watchdog; systemd would start a killed one again."""
+        """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
         self._apply(lambda: self.session.run(node, "pkill -STOP sbd"))
 
     def power(self, node: str, on: bool) -> None:
@@ -113,7 +113,7 @@ class BoardController(BoardState):
         self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
 
     def call_from_widget(self, verb: Callable[..., None], *arguments: object) -> None:
-        """Call a verb from a widget callback, where a rejection is logged but cannot be raised to anyone."""
+        """Call a verb and suppress its rejection, which the log already shows."""
         with suppress(SessionError):
             verb(*arguments)
 
@@ -163,58 +163,59 @@ class BoardController(BoardState):
 
         def action() -> None:
             step = self.session.step()
-            seen = (
+            lines = (
                 [describe_record(record, self.lang) for record in step.records]
                 if step
                 else [translate("board.quiet", self.lang)]
             )
-            self.outcome.printed = "\n".join(seen)
+            self.outcome.printed = "\n".join(lines)
 
         self.run_step(translate("board.next.command", self.lang), action, grouped=True)
 
     def settle(self) -> None:
-        """Let time pass until nothing is under way."""
+        """Advance until the cluster is idle."""
         self.run_step(translate("board.settle.command", self.lang), self._settle, grouped=True)
 
     def undo(self) -> None:
-        """Undo the last click, or the last cell that did something."""
+        """Revert the last click or cell."""
         self.run_step(translate("board.undo.command", self.lang), self.session.undo)
 
     def redo(self) -> None:
-        """Redo what was undone last."""
+        """Reapply the last undone click or cell."""
         self.run_step(translate("board.redo.command", self.lang), self.session.redo)
 
     def reset(self) -> None:
-        """Go back to the beginning."""
+        """Return to the initial state."""
         self.run_step(translate("board.reset.command", self.lang), self.session.reset)
 
-    def seek(self, moment: int) -> None:
-        """Go to the moment after that number of inputs; later ones can be redone until something new is done."""
+    def seek(self, position: int) -> None:
+        """Go to the state after `position` inputs. Later inputs can be redone until a new one is applied."""
         last = len(self.session.history) + len(self.session.redo_stack)
-        moment = min(max(moment, 0), last)
-        note = translate("panel.travel.to", self.lang, moment=moment, last=last)
-        self.run_step(note, lambda: self.session.seek(moment))
+        position = min(max(position, 0), last)
+        note = translate("panel.travel.to", self.lang, moment=position, last=last)
+        self.run_step(note, lambda: self.session.seek(position))
 
-    def seek_by(self, by: int) -> None:
-        """Go forward by that number of inputs, or back if it is negative."""
-        self.seek(len(self.session.history) + by)
+    def seek_by(self, offset: int) -> None:
+        """Go forward by `offset` inputs, or back if it is negative."""
+        self.seek(len(self.session.history) + offset)
 
-    def seek_notable(self, forth: bool, kind: str = "") -> None:
-        """Go to the nearest later (or earlier) notable moment; `kind` is one of `moments.KINDS`, "" for any."""
-        self.run_step("", lambda: self._seek_notable(forth, kind))
+    def seek_notable(self, forward: bool, kind: str = "") -> None:
+        """Go to the nearest notable event. `kind` is a key of `NOTABLE_KINDS`, or "" for any."""
+        self.run_step("", lambda: self._seek_notable(forward, kind))
 
-    def _seek_notable(self, forth: bool, kind: str) -> None:
-        moment = self.notable_events.find_nearest(self.session, forth, kind)
-        if moment is None:
+    def _seek_notable(self, forward: bool, kind: str) -> None:
+        position = self.notable_events.find_nearest(self.session, forward, kind)
+        if position is None:
             self.outcome.lines = [translate("moment.none", self.lang)]
             return
         last = len(self.session.history) + len(self.session.redo_stack)
-        self.session.seek(moment)
-        before = self.session.history[-2].world if moment > 1 else self.session.initial_world
-        found = self.notable_events.get_events(before, self.session.history[-1])
-        self.outcome.lines = [translate("panel.travel.to", self.lang, moment=moment, last=last)]
+        self.session.seek(position)
+        before = self.session.history[-2].world if position > 1 else self.session.initial_world
+        events = self.notable_events.get_events(before, self.session.history[-1])
+        self.outcome.lines = [translate("panel.travel.to", self.lang, moment=position, last=last)]
         self.outcome.printed = "\n".join(
-            f"{translate(f'moment.{each}', self.lang)}: {'; '.join(texts)}" for each, texts in found.items()
+            f"{translate(f'moment.{event_kind}', self.lang)}: {'; '.join(texts)}"
+            for event_kind, texts in events.items()
         )
 
     def toggle_replay(self) -> None:
@@ -245,7 +246,7 @@ class BoardController(BoardState):
     # -- branches ---------------------------------------------------------------------------------------------------
 
     def fork_branch(self, name: str) -> None:
-        """Start a branch here and switch to it, which replaces `session`. The original keeps its undone inputs."""
+        """Create a branch at the current state and switch to it. The original keeps its redo stack."""
         self.run_step(
             translate("panel.travel.forked", self.lang, name=name), lambda: self._activate(self.branches.fork(name))
         )
@@ -265,40 +266,40 @@ class BoardController(BoardState):
         self.run_step(translate("panel.travel.unfolded", self.lang, name=name), action)
 
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
-        """Add a branch that was forked elsewhere, switch to it, and show these inputs as one film."""
+        """Add a branch, switch to it and apply `inputs` as one animation."""
         self.run_step("", lambda: self._activate(self.branches.add(name, branch)))
 
         def action() -> None:
-            for each in inputs:
-                self.session.apply(each.action)
+            for session_input in inputs:
+                self.session.apply(session_input.action)
                 self.show_progress()
 
         self.run_step(note, action, grouped=True)
 
-    def discard_branch(self, name: str, home: str) -> None:
-        """Switch to the branch `home` and delete the branch `name`, as far as they still exist."""
+    def discard_branch(self, name: str, previous: str) -> None:
+        """Delete the branch `name` and switch to `previous`, as far as they still exist."""
 
         def action() -> None:
-            if name == self.branches.name and home in self.branches.names:
+            if name == self.branches.name and previous in self.branches.names:
                 self.branches.delete()
-            if home in self.branches.names:
-                self._activate(self.branches.switch(home))
+            if previous in self.branches.names:
+                self._activate(self.branches.switch(previous))
 
-        self.run_step(translate("panel.travel.switched", self.lang, name=home), action)
+        self.run_step(translate("panel.travel.switched", self.lang, name=previous), action)
 
     def switch_branch(self, name: str) -> None:
-        """Switch to another branch, at the moment where it was left."""
+        """Switch to another branch."""
         self.run_step(
             translate("panel.travel.switched", self.lang, name=name), lambda: self._activate(self.branches.switch(name))
         )
 
     def rename_branch(self, name: str) -> None:
-        """Rename the present branch."""
+        """Rename the current branch."""
         note = translate("panel.travel.renamed", self.lang, old=self.branches.name, new=name.strip())
         self.run_step(note, lambda: self._activate(self.branches.rename(name)))
 
     def delete_branch(self) -> None:
-        """Delete the present branch and switch to the oldest other one."""
+        """Delete the current branch and switch to the oldest remaining one."""
         note = translate("panel.travel.deleted", self.lang, name=self.branches.name)
         self.run_step(note, lambda: self._activate(self.branches.delete()))
 
@@ -307,34 +308,34 @@ class BoardController(BoardState):
         if self.autosave:
             self.autosave.watch_branches()
 
-    # -- how a step is done -----------------------------------------------------------------------------------------
+    # -- applying inputs --------------------------------------------------------------------------------------------
 
-    def run_actions(self, find: Callable[[], UserAction | None]) -> None:
-        """Do the deed that `find` returns, let the cluster settle if `auto` is set, and show the outcome or error."""
+    def run_actions(self, create_action: Callable[[], UserAction | None]) -> None:
+        """Apply the result of `create_action` and its prerequisites as one step, then settle if `auto` is set."""
 
         def action() -> None:
-            deed = find()
-            if deed is None:
+            last = create_action()
+            if last is None:
                 return
-            for each in (*deed.first, deed):
-                if not self._run_action(each) and not deed.always:
+            for user_action in (*last.first, last):
+                if not self._run_action(user_action) and not last.always:
                     break
             if self.auto:
                 self._settle()
 
         self.run_step("", action, grouped=True)
 
-    def _run_action(self, deed: UserAction) -> bool:
-        """Do one deed; returns False if its command failed."""
-        self._log_input(deed)
-        result = self.session.apply(deed.data).result
+    def _run_action(self, action: UserAction) -> bool:
+        """Apply one action and return whether its command succeeded."""
+        self._log_input(action)
+        result = self.session.apply(action.data).result
         self.show_progress()
         self._log_result(result)
         return not result.exit
 
-    def _log_input(self, deed: UserAction) -> None:
+    def _log_input(self, action: UserAction) -> None:
         self.outcome.lines += self.outcome.printed.splitlines()
-        self.outcome.lines.append(deed.describe(self.session.world))
+        self.outcome.lines.append(action.describe(self.session.world))
 
     def _log_result(self, result: CommandResult) -> None:
         self.outcome.printed = result.stdout + result.stderr

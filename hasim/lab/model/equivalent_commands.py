@@ -1,4 +1,4 @@
-"""Finds the equivalents of a command in crm, in pcs and with the low-level tools."""
+"""Express the last command in crm, pcs and low-level syntax."""
 
 import json
 from collections.abc import Iterable
@@ -15,33 +15,30 @@ SHELL, PYTHON = "shell", "python"
 TOOLS = {CommandLanguage.CRM: CRM, CommandLanguage.PCS: PCS, CommandLanguage.LOW_LEVEL: LOW}
 
 ToolCommands = tuple[tuple[str, str], ...]
-"""Pairs of a family of tools and a command line."""
+"""Pairs of a command syntax and a command line."""
 
 
 def find_last_equivalents(session: Session, name: str = "session") -> ToolCommands:
-    """The equivalents of the last command in the session; a fault is given as a call in Python.
-
-    `name` is that of the notebook's variable that holds the session.
-    """
+    """Return the equivalents of the last command, or a fault as a Python call on the variable `name`."""
     worlds = [session.initial_world, *(step.world for step in session.history)]
     for before, step in reversed(list(zip(worlds, session.history, strict=False))):
         match step.input.action:
             case RunAction(at, line):
                 return find_equivalents(before, at, line, step)
             case FaultAction(kind, where):
-                words = ", ".join([f'"{kind}"', *(f"{name}={json.dumps(value)}" for name, value in where.items())])
-                return ((PYTHON, f"{name}.fault({words})"),)
+                arguments = ", ".join([f'"{kind}"', *(f"{name}={json.dumps(value)}" for name, value in where.items())])
+                return ((PYTHON, f"{name}.fault({arguments})"),)
             case WriteAction():
                 return ()
     return ()
 
 
 def find_equivalents(before: World, node: str, line: str, step: Step) -> ToolCommands:
-    """The equivalents of a line that was run in the world `before`, or the line itself. `step` is its result."""
-    said = _flatten(translate_runtime_command(line).items()) or _derive_from_cib_change(
+    """Return the equivalents of a line that led from `before` to `step`, or else the line itself."""
+    commands = _flatten(translate_runtime_command(line).items()) or _derive_from_cib_change(
         get_node_cib(before, node), get_node_cib(step.world, node)
     )
-    return said or ((SHELL, line),)
+    return commands or ((SHELL, line),)
 
 
 def _derive_from_cib_change(before: Cib | None, after: Cib | None) -> ToolCommands:
@@ -50,5 +47,5 @@ def _derive_from_cib_change(before: Cib | None, after: Cib | None) -> ToolComman
     return _flatten(translate_change(before, after).items())
 
 
-def _flatten(found: Iterable[tuple[CommandLanguage, list[ShellCommand]]]) -> ToolCommands:
-    return tuple((TOOLS[language], each.line) for language, commands in found for each in commands)
+def _flatten(by_language: Iterable[tuple[CommandLanguage, list[ShellCommand]]]) -> ToolCommands:
+    return tuple((TOOLS[language], command.line) for language, commands in by_language for command in commands)

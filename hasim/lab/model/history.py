@@ -1,4 +1,4 @@
-"""Finds the notable moments of a session, such as failures, moves and fencing, for the time-travel panel."""
+"""Describe, search and subdivide the inputs in a session's history."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
@@ -46,57 +46,54 @@ NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
     "quorum": (QuorumRecord,),
     "data": (SplitBrainRecord, DoubleMountRecord),
 }
-"""The kinds of notable events, and the kinds of records that show them; a move is found by comparing two worlds."""
+"""The record kinds for each kind of notable event. Moves are found by comparing two worlds instead."""
 
 
 class NotableEventIndex:
-    """The notable events of each step; results are cached."""
+    """A cache of the failures, moves, fencing actions and other notable events of each step."""
 
     def __init__(self, lang: str) -> None:
         self._lang = lang
         self._cache: dict[int, tuple[Step, dict[str, list[str]]]] = {}
 
     def get_events(self, before: World, step: Step) -> dict[str, list[str]]:
-        """The notable events of a step that began with the world `before`: {kind: sentences}."""
-        known = self._cache.get(id(step))
-        if known is None:
-            known = self._cache[id(step)] = (step, self._find(before, step))
-        return known[1]
+        """Return descriptions of a step's notable events by kind. `before` is the state that it started from."""
+        cached = self._cache.get(id(step))
+        if cached is None:
+            cached = self._cache[id(step)] = (step, self._find(before, step))
+        return cached[1]
 
     def _find(self, before: World, step: Step) -> dict[str, list[str]]:
-        found = {
+        events = {
             kind: [describe_record(record, self._lang) for record in step.records if isinstance(record, types)]
             for kind, types in NOTABLE_KINDS.items()
         }
-        found["move"] = list(describe_moves(before, step.world, self._lang))
-        return {kind: texts for kind, texts in found.items() if texts}
+        events["move"] = list(describe_moves(before, step.world, self._lang))
+        return {kind: texts for kind, texts in events.items() if texts}
 
     def prune(self, steps: Iterable[Step]) -> None:
-        """Remove all other steps from the cache, because each holds a world in memory."""
+        """Drop all other steps from the cache, because each keeps a world in memory."""
         wanted = {id(step) for step in steps}
-        self._cache = {key: known for key, known in self._cache.items() if key in wanted}
+        self._cache = {key: cached for key, cached in self._cache.items() if key in wanted}
 
-    def find_nearest(self, session: Session, forth: bool, kind: str = "") -> int | None:
-        """The nearest notable moment after (or before) the present one; None if there is none.
-
-        `kind` is one of `NOTABLE_KINDS`, or "" for any of them.
-        """
+    def find_nearest(self, session: Session, forward: bool, kind: str = "") -> int | None:
+        """Return the position of the next or previous step with an event of `kind` ("" for any), or None."""
         steps = (*session.history, *session.redo_stack)
         worlds = [session.initial_world, *(step.world for step in steps)]
         now = len(session.history)
-        moments = range(now + 1, len(steps) + 1) if forth else range(now - 1, 0, -1)
-        for moment in moments:
-            found = self.get_events(worlds[moment - 1], steps[moment - 1])
-            if kind in found or (not kind and found):
-                return moment
+        positions = range(now + 1, len(steps) + 1) if forward else range(now - 1, 0, -1)
+        for position in positions:
+            events = self.get_events(worlds[position - 1], steps[position - 1])
+            if kind in events or (not kind and events):
+                return position
         return None
 
 
 def describe_moves(before: World, after: World, lang: str) -> Iterator[str]:
-    """A sentence for each resource that really runs on other nodes afterwards."""
-    was = find_running(before)
+    """Yield a description of each resource that runs on other nodes in `after`."""
+    previous = find_running(before)
     for resource, nodes in find_running(after).items():
-        old = was.get(resource, [])
+        old = previous.get(resource, [])
         if old != nodes:
             nowhere = translate("moment.nowhere", lang)
             places = {"old": format_list(old, lang) or nowhere, "new": format_list(nodes, lang) or nowhere}
@@ -104,27 +101,24 @@ def describe_moves(before: World, after: World, lang: str) -> Iterator[str]:
 
 
 def can_split_wait(session: Session) -> bool:
-    """Whether the last input let time pass, with at least one observable event."""
+    """Return whether the last input is a wait during which something happened."""
     last = session.history[-1] if session.history else None
     return last is not None and isinstance(last.input.action, WaitAction | SettleAction) and bool(last.records)
 
 
 def split_wait(session: Session) -> None:
-    """Replace the last input by one wait for each event; then go back to the moment before them.
-
-    The final state is the same: it does not matter to a cluster how waiting is divided.
-    """
-    end, moment = session.world.time, len(session.history) - 1
-    session.seek(moment)
+    """Replace the last input with one wait per event, and seek to before them. The final state is unchanged."""
+    end, position = session.world.time, len(session.history) - 1
+    session.seek(position)
     while session.step((end - session.world.time) / 1000) is not None:
         pass
     if session.world.time < end:
         session.wait((end - session.world.time) / 1000)
-    session.seek(moment)
+    session.seek(position)
 
 
 def describe_input(step: Step, before: World, lang: str) -> str:
-    """An input in words; a command as it was typed."""
+    """Return a command as it was typed, or a description of another input."""
     match step.input.action:
         case RunAction(at, line):
             text = format_prompt(before, at) + line

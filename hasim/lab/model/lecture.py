@@ -39,49 +39,49 @@ class LectureScene:
     hide: bool = False
 
     def get_note(self, lang: str) -> str:
-        """The note in that language, or else in the first one that it has."""
+        """Return the note in `lang`, falling back to its first language."""
         if isinstance(self.note, str):
             return self.note
         return self.note.get(lang) or next(iter(self.note.values()), "")
 
 
 def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
-    """Divide a script into scenes. Raises SessionError for an invalid input, with its number."""
-    found: list[LectureScene] = []
+    """Split a script into scenes. Raises SessionError with the number of an invalid input."""
+    scenes: list[LectureScene] = []
     rows = [dict(row) for row in rows]
-    told = any("note" in row for row in rows)
+    has_notes = any("note" in row for row in rows)
     for number, row in enumerate(rows, 1):
         inputs = _parse_inputs(row, number, nodes)
         waits = bool(inputs) and isinstance(parse_input(inputs[0], nodes).action, WaitAction | SettleAction)
-        if found and ("note" not in row if told else waits):
-            found[-1] = LectureScene(
-                found[-1].note, (*found[-1].inputs, *inputs), found[-1].hide or bool(row.get("hide"))
+        if scenes and ("note" not in row if has_notes else waits):
+            scenes[-1] = LectureScene(
+                scenes[-1].note, (*scenes[-1].inputs, *inputs), scenes[-1].hide or bool(row.get("hide"))
             )
         else:
-            found.append(LectureScene(_parse_note(row, number), inputs, bool(row.get("hide"))))
-    return found
+            scenes.append(LectureScene(_parse_note(row, number), inputs, bool(row.get("hide"))))
+    return scenes
 
 
 def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
-    given = {key: value for key, value in row.items() if key not in SCENE_KEYS}
-    if not given and "note" in row:
+    data = {key: value for key, value in row.items() if key not in SCENE_KEYS}
+    if not data and "note" in row:
         return ()
     try:
-        parse_input(given, nodes)
+        parse_input(data, nodes)
     except SessionError as error:
         raise SessionError(f"{number}: {error}") from None
-    return (given,)
+    return (data,)
 
 
 def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
     note = row.get("note", "")
-    if isinstance(note, str) or (isinstance(note, Mapping) and all(isinstance(each, str) for each in note.values())):
+    if isinstance(note, str) or (isinstance(note, Mapping) and all(isinstance(text, str) for text in note.values())):
         return note
     raise SessionError(f'{number}: "note" is {note!r}, not a text or texts by language')
 
 
 class Lecture:
-    """The script of a Board, and how much of it has been shown."""
+    """A script and the position in it."""
 
     def __init__(self, state: BoardState) -> None:
         self._state = state
@@ -100,12 +100,12 @@ class Lecture:
             self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
 
     def loads(self, text: str) -> None:
-        """Load the script from a session file's text. Raises SessionError if it is invalid or has another start."""
-        head, rows = parse_session_file(text)
-        own = self._state.session.header
+        """Load a script from the text of a session file. Raises SessionError if it is invalid or starts elsewhere."""
+        header, rows = parse_session_file(text)
+        session_header = self._state.session.header
         for key in START_KEYS:
             default = {"scenario": "tutorial", "dialect": "2.1"}.get(key)
-            if head.get(key, default) != own.get(key, default):
+            if header.get(key, default) != session_header.get(key, default):
                 raise SessionError(translate("teach.other_start", self._state.lang, part=key))
         self.load([row for _, row in rows])
 
@@ -137,12 +137,12 @@ class Lecture:
         return next(lang for lang in LANGUAGES if lang != self._state.lang) if self.bilingual else ""
 
     def toggle_bilingual(self) -> None:
-        """Switch between one and both languages for the notes and the sentences of films."""
+        """Switch between one and two languages for notes and captions."""
         self.bilingual = not self.bilingual
         self._state.refresh()
 
     def advance(self) -> None:
-        """Do what Next stands for: reveal the hidden outcome, else return to the script, else show the next scene."""
+        """Reveal a hidden result, or else return to the script, or else show the next scene."""
         if self._state.hidden:
             self._state.hidden = False
         elif self.is_off_script:
@@ -151,7 +151,7 @@ class Lecture:
             self.next_scene()
 
     def next_scene(self) -> None:
-        """Show the next scene; one Undo takes all its inputs back."""
+        """Apply the inputs of the next scene as one undoable step."""
         state, position = self._state, self.position
         if position == len(self.scenes):
             state.run_step(translate("teach.end", state.lang), lambda: None)
@@ -162,10 +162,10 @@ class Lecture:
         state, position = self._state, self.position
         if scene.hide:
             state.hidden = True
-        for given in scene.inputs:
+        for data in scene.inputs:
             before = state.session.world
-            step = state.session.apply(given)
-            if not isinstance(step.input.action, SettleAction | FaultAction):  # the film shows those
+            step = state.session.apply(data)
+            if not isinstance(step.input.action, SettleAction | FaultAction):  # The animation shows these.
                 state.outcome.lines.append(describe_input(step, before, state.lang))
             state.outcome.printed += step.result.stdout + step.result.stderr
         self._checkpoints[position + 1 :] = [state.session.history]
@@ -182,14 +182,14 @@ class Lecture:
             position -= 1
         self._rewind(self._checkpoints[position])
 
-    def _rewind(self, then: History) -> None:
+    def _rewind(self, checkpoint: History) -> None:
         def rewind() -> None:
             self._state.hidden = False
-            self._state.session.seek(len(then))
+            self._state.session.seek(len(checkpoint))
 
         self._state.run_step(translate("teach.back.command", self._state.lang), rewind)
 
 
-def _starts_with(now: History, then: History) -> bool:
-    """Whether the history `now` continues the history `then`."""
-    return not then or (len(now) >= len(then) and now[len(then) - 1] is then[-1])
+def _starts_with(history: History, prefix: History) -> bool:
+    """Return whether `history` starts with `prefix`."""
+    return not prefix or (len(history) >= len(prefix) and history[len(prefix) - 1] is prefix[-1])

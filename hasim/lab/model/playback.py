@@ -1,4 +1,4 @@
-"""Playback: repeats a step, such as redoing an input or waiting for an event, at a chosen pace until it is stopped."""
+"""A timer loop for replaying inputs and for background work."""
 
 import asyncio
 from collections.abc import Callable
@@ -6,7 +6,7 @@ from collections.abc import Callable
 from traitlets import HasTraits, Unicode
 
 Tick = Callable[[], bool]
-"""One step of a playback; returns False if there is no further one."""
+"""One step of a playback. Returns False after the last one."""
 
 
 class PlaybackLoop(HasTraits):
@@ -48,6 +48,6 @@ class PlaybackLoop(HasTraits):
         self.playing = ""
 
     def interrupt(self) -> None:
-        """Stop the playback, unless the playback itself caused the change."""
+        """Stop the playback, unless it is the caller."""
         if self.playing and not self._ticking:
             self.stop()

@@ -12,32 +12,36 @@ from hasim.views.configuration import list_primitives
 def list_killable(session: Session, *nodes: str) -> list[str]:
     """Return the ids of the primitives that can be killed on any of the nodes, daemons first."""
     world = session.world
-    primitives = [one for one in read_resources(world).values() if isinstance(one, Primitive)]
-    targets = [target for node in nodes for one in primitives for target in find_kill_targets(world, one, [node])]
+    primitives = [resource for resource in read_resources(world).values() if isinstance(resource, Primitive)]
+    targets = [
+        target for node in nodes for resource in primitives for target in find_kill_targets(world, resource, [node])
+    ]
     targets.sort(key=lambda target: not isinstance(find_fault_target(world, target.node, target.element), Process))
     return list(dict.fromkeys(target.primitive.configured_id for target in targets))
 
 
 def find_kill_node(session: Session, resource: str) -> str | None:
     """Return one node on which the resource can be killed, preferring a promoted instance."""
-    found, view = read_resources(session.world).get(resource), session.view()
-    targets = list(find_kill_targets(session.world, found)) if found else []
+    definition, view = read_resources(session.world).get(resource), session.view()
+    targets = list(find_kill_targets(session.world, definition)) if definition else []
     roles = view.resources if view else {}
-    promoted = [one for one in targets if roles.get(one.primitive.configured_id, {}).get(one.node) == "Promoted"]
-    return next((one.node for one in promoted or targets), None)
+    promoted = [
+        target for target in targets if roles.get(target.primitive.configured_id, {}).get(target.node) == "Promoted"
+    ]
+    return next((target.node for target in promoted or targets), None)
 
 
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed; a fence device only if there is nothing else."""
     options, resources = list_movable(session), read_resources(session.world)
-    devices = {name for name, one in resources.items() if all(leaf.is_fence_device for leaf in one.leaves())}
+    devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
     candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]
     return min(candidates, key=lambda name: name in devices, default=None)
 
 
 def list_movable(session: Session) -> tuple[str, ...]:
-    """The ids of all resources that can be moved or cleaned up: outermost groups and clones, then primitives."""
+    """Return the ids of the top-level groups and clones, followed by those of all primitives."""
     cib = session.cib()
     primitives = list_primitives(cib) if cib else []
-    outer = [each.parents[0].id for each in primitives if each.parents]
-    return tuple(dict.fromkeys([*outer, *(each.id for each in primitives)]))
+    outer = [primitive.parents[0].id for primitive in primitives if primitive.parents]
+    return tuple(dict.fromkeys([*outer, *(primitive.id for primitive in primitives)]))

@@ -1,4 +1,4 @@
-"""What is different between two sessions: nodes, placement, fail counts, the network, the configuration."""
+"""Compare two sessions: nodes, placement, fail counts, network and configuration."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -17,7 +17,7 @@ from hasim.views.selection import Selection
 
 @dataclass(frozen=True, slots=True)
 class SessionDifference:
-    """One difference: its kind, what it is about, its value in both sessions, and the places to mark in pictures."""
+    """A property that differs, its value in each session, and the selections to highlight in plots."""
 
     kind: str
     what: str
@@ -27,19 +27,19 @@ class SessionDifference:
 
 
 def diff_sessions(here: Session, there: Session, lang: str) -> list[SessionDifference]:
-    """All differences, in the order: nodes, placement, bans, fail counts, network, configuration."""
-    one, other = build_cluster_view(here), build_cluster_view(there)
-    found = chain(
-        _diff_nodes(one, other, lang),
-        _diff_resources(one, other, lang),
-        _diff_network(one, other, lang),
+    """Return the differences in nodes, placement, bans, fail counts, network and configuration, in that order."""
+    view, other_view = build_cluster_view(here), build_cluster_view(there)
+    differences = chain(
+        _diff_nodes(view, other_view, lang),
+        _diff_resources(view, other_view, lang),
+        _diff_network(view, other_view, lang),
         _diff_configuration(here, there),
     )
-    return list(found)
+    return list(differences)
 
 
-def _diff_nodes(one: ClusterView, other: ClusterView, lang: str) -> Iterator[SessionDifference]:
-    for name, here, there in _zip_by_key({n.name: n for n in one.nodes}, {n.name: n for n in other.nodes}):
+def _diff_nodes(view: ClusterView, other_view: ClusterView, lang: str) -> Iterator[SessionDifference]:
+    for name, here, there in _zip_by_key({n.name: n for n in view.nodes}, {n.name: n for n in other_view.nodes}):
         pick = str(Selection("node", (name,)))
         yield from _diff_values("node", name, _describe_node(here, lang), _describe_node(there, lang), (pick,))
 
@@ -53,8 +53,8 @@ def _describe_node(node: NodeView | None, lang: str) -> str:
     return " · ".join(words)
 
 
-def _diff_resources(one: ClusterView, other: ClusterView, lang: str) -> Iterator[SessionDifference]:
-    pairs = list(_zip_by_key({r.id: r for r in one.resources}, {r.id: r for r in other.resources}))
+def _diff_resources(view: ClusterView, other_view: ClusterView, lang: str) -> Iterator[SessionDifference]:
+    pairs = list(_zip_by_key({r.id: r for r in view.resources}, {r.id: r for r in other_view.resources}))
     for name, here, there in pairs:
         places = _find_changed_keys(here.roles if here else {}, there.roles if there else {})
         picks = tuple(str(Selection("resource", (name, node))) for node in places) or (
@@ -71,7 +71,7 @@ def _diff_resources(one: ClusterView, other: ClusterView, lang: str) -> Iterator
         for node in _find_changed_keys(counts, others):
             where = translate("pick.resource", lang, resource=name, node=node)
             pick = str(Selection("resource", (name, node)))
-            texts = [format_fail_count(each.get(node, 0)) for each in (counts, others)]
+            texts = [format_fail_count(by_node.get(node, 0)) for by_node in (counts, others)]
             yield SessionDifference("fail-count", where, texts[0], texts[1], (pick,))
 
 
@@ -83,8 +83,8 @@ def _describe_roles(resource: ResourceView | None, lang: str) -> str:
     return ", ".join(words + dead) or translate("moment.nowhere", lang)
 
 
-def _diff_network(one: ClusterView, other: ClusterView, lang: str) -> Iterator[SessionDifference]:
-    broken = [{tuple(sorted(pair)) for pair in each.cut} | set(each.unreachable) for each in (one, other)]
+def _diff_network(view: ClusterView, other_view: ClusterView, lang: str) -> Iterator[SessionDifference]:
+    broken = [{tuple(sorted(pair)) for pair in side.cut} | set(side.unreachable) for side in (view, other_view)]
     words = {True: translate("compare.broken", lang), False: translate("compare.whole", lang)}
     for ends in sorted(broken[0] ^ broken[1]):
         what = translate("pick.link", lang, one=ends[0], other=ends[-1])
@@ -94,22 +94,22 @@ def _diff_network(one: ClusterView, other: ClusterView, lang: str) -> Iterator[S
 
 
 def _diff_configuration(here: Session, there: Session) -> Iterator[SessionDifference]:
-    for name, one, other in _zip_by_key(collect_statements(here), collect_statements(there)):
-        yield from _diff_values("configuration", name, one or "–", other or "–")
+    for name, statement, other_statement in _zip_by_key(collect_statements(here), collect_statements(there)):
+        yield from _diff_values("configuration", name, statement or "–", other_statement or "–")
 
 
 def collect_statements(session: Session) -> dict[str, str]:
-    """The configuration's statements as ``crm configure show`` has them, by id; empty where no node has one."""
+    """Return the statements of ``crm configure show`` by id, or none if no node has a CIB."""
     cib = session.cib()
     if cib is None:
         return {}
     presenter = ConfigFormatter(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
-    found = sort_for_display(presenter.inventory.items)
-    return {item.id: presenter.format_object(item, broken=False) for item in found if item.parent is None}
+    items = sort_for_display(presenter.inventory.items)
+    return {item.id: presenter.format_object(item, broken=False) for item in items if item.parent is None}
 
 
 def _zip_by_key(here: Mapping[str, Any], there: Mapping[str, Any]) -> Iterator[tuple[str, Any, Any]]:
-    """The values of both mappings for each name, None where one lacks it."""
+    """Yield each key with its value in both mappings, using None for a missing one."""
     for name in dict.fromkeys((*here, *there)):
         yield name, here.get(name), there.get(name)
 

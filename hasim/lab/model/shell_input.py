@@ -1,4 +1,4 @@
-"""Splits the text of a cell into shell commands."""
+"""Split typed text into shell commands, and complete a command line."""
 
 import re
 from dataclasses import dataclass
@@ -15,25 +15,25 @@ INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpect
 
 
 def split_commands(text: str) -> list[str]:
-    """The commands in a text; one that goes on over several lines (quotes, loops, here-documents) stays one."""
-    found: list[str] = []
+    """Split text into commands, keeping quotes, loops and here-documents together."""
+    commands: list[str] = []
     pending: list[str] = []
     for line in text.splitlines():
         if not pending and (not line.strip() or line.lstrip().startswith("#")):
             continue
         pending.append(line)
         if is_complete_command("\n".join(pending)):
-            found.append("\n".join(pending))
+            commands.append("\n".join(pending))
             pending = []
-    return [*found, "\n".join(pending)] if pending else found
+    return [*commands, "\n".join(pending)] if pending else commands
 
 
 def is_complete_command(command: str) -> bool:
-    """Whether a shell would run the command, rather than wait for more lines."""
+    """Return whether a shell would run the command rather than wait for more lines."""
     if re.search(r"(?<!\\)(\\\\)*\\$", command):
         return False
-    document = HEREDOC.search(command)
-    if document and not any(line.strip() == document[2] for line in command.split("\n")[1:]):
+    heredoc = HEREDOC.search(command)
+    if heredoc and not any(line.strip() == heredoc[2] for line in command.split("\n")[1:]):
         return False
     try:
         parse(command)
@@ -51,15 +51,15 @@ class LineCompletion:
     candidates: tuple[str, ...] = ()
 
 
-def complete_line(world: World, node: str, line: str, at: int) -> LineCompletion:
+def complete_line(world: World, node: str, line: str, cursor: int) -> LineCompletion:
     """Complete the word that ends at the cursor."""
-    before, after = line[:at], line[at:]
-    start, offered = candidates(line, at, CompletionSource(world, node))
-    found = [each.text for each in offered]
-    if not found:
-        return LineCompletion(line, at)
-    same = takewhile(lambda pair: pair[0] == pair[1], zip(found[0], found[-1], strict=False))
-    sure = "".join(first for first, _ in same)
-    end = "" if len(found) > 1 or sure.endswith(("/", "=")) else " "
-    whole = before[:start] + sure + end
-    return LineCompletion(whole + after.removeprefix(end), len(whole), tuple(found) if len(found) > 1 else ())
+    before, after = line[:cursor], line[cursor:]
+    start, offered = candidates(line, cursor, CompletionSource(world, node))
+    texts = [candidate.text for candidate in offered]
+    if not texts:
+        return LineCompletion(line, cursor)
+    same = takewhile(lambda pair: pair[0] == pair[1], zip(texts[0], texts[-1], strict=False))
+    prefix = "".join(first for first, _ in same)
+    end = "" if len(texts) > 1 or prefix.endswith(("/", "=")) else " "
+    whole = before[:start] + prefix + end
+    return LineCompletion(whole + after.removeprefix(end), len(whole), tuple(texts) if len(texts) > 1 else ())

@@ -76,7 +76,8 @@ def render_comparison(sides: Sequence[tuple[str, Session]], lang: str) -> str:
         for side, body in zip(sides, bodies, strict=True)
     ]
     row = f'<div style="display:flex;flex-wrap:wrap;gap:12px">{"".join(pictures)}</div>'
-    return f'<div class="hasim-compare" lang="{lang}" style="{PANEL_STYLE}">{row}{notice}{_render_table(found, sides, lang)}</div>'
+    table = _render_table(found, sides, lang)
+    return f'<div class="hasim-compare" lang="{lang}" style="{PANEL_STYLE}">{row}{notice}{table}</div>'
 
 
 def _format_caption(side: tuple[str, Session], lang: str) -> str:

@@ -34,8 +34,8 @@ class ConfigurationPanel:
         )
         self._discard = create_button(translate("panel.configure.discard", lang), self._reread, icon="undo")
         parts = {"form": self._form, "text": self._text, "preview": self._preview}
-        for key, made in {**parts, "apply": self._apply, "discard": self._discard}.items():
-            made.add_class(f"hasim-configure-{key}")
+        for key, control in {**parts, "apply": self._apply, "discard": self._discard}.items():
+            control.add_class(f"hasim-configure-{key}")
         self._note, self._found = widgets.HTML(), widgets.HTML()
         self._commands = CommandList(lang)
         self._form.observe(lambda _: self._reread(), "value")

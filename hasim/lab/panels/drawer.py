@@ -11,16 +11,16 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.widgets.base import ALERT_STYLE, COMPACT_LAYOUT, create_label, update_traits
 
 SPOILER_FREE_PANELS = ("predict", "teach", "keys")
-"""Panels that stay visible while the pictures are hidden, because they do not reveal the outcome."""
+"""The panels that stay visible while results are hidden."""
 
 
 class DrawerPanel(Protocol):
-    """What every panel provides."""
+    """The interface of a panel."""
 
     widget: widgets.Widget
 
     def refresh(self) -> None:
-        """Show the session as it is now."""
+        """Update the panel from the session."""
 
 
 class PanelDrawer:
@@ -28,16 +28,16 @@ class PanelDrawer:
 
     def __init__(
         self,
-        makers: Mapping[str, Callable[[], DrawerPanel]],
+        factories: Mapping[str, Callable[[], DrawerPanel]],
         lang: str,
         groups: Mapping[str, str],
         on_open: Callable[[str], None],
     ) -> None:
         """`groups` maps the first panel of each button group to its name. `on_open` receives the key, or ""."""
-        self._factories, self._lang, self._on_open = makers, lang, on_open
+        self._factories, self._lang, self._on_open = factories, lang, on_open
         self._panels: dict[str, DrawerPanel] = {}
         self.opened = ""
-        self._buttons = {key: self._create_button(key) for key in makers}
+        self._buttons = {key: self._create_button(key) for key in factories}
         self._error = widgets.HTML(layout=widgets.Layout(display="none"))
         self._container = widgets.VBox([])
         self._hidden = False
@@ -45,24 +45,24 @@ class PanelDrawer:
         self.widget.add_class("hasim-drawer")
 
     def _group_buttons(self, groups: Mapping[str, str]) -> list[widgets.HBox]:
-        """The buttons in groups, each after the group's name."""
+        """Arrange the buttons in labelled groups."""
         rows: list[list[widgets.Widget]] = [[]]
-        for key, each in self._buttons.items():
+        for key, button in self._buttons.items():
             if key in groups:
                 rows.append([create_label(translate(f"drawer.{groups[key]}", self._lang))])
-            rows[-1].append(each)
+            rows[-1].append(button)
         boxes = [widgets.HBox(row) for row in rows if row]
         for box in boxes:
             box.add_class("hasim-group")
         return boxes
 
     def _create_button(self, key: str) -> widgets.ToggleButton:
-        made = widgets.ToggleButton(
+        button = widgets.ToggleButton(
             description=translate(f"panel.{key}", self._lang), layout=widgets.Layout(**COMPACT_LAYOUT)
         )
-        made.add_class(f"hasim-open-{key}")
-        made.observe(lambda event: self._on_toggle(key, event["new"]), "value")
-        return made
+        button.add_class(f"hasim-open-{key}")
+        button.observe(lambda event: self._on_toggle(key, event["new"]), "value")
+        return button
 
     def _on_toggle(self, key: str, down: bool) -> None:
         if down and self.opened != key:
@@ -71,10 +71,10 @@ class PanelDrawer:
             self.open("")
 
     def open(self, key: str) -> None:
-        """Open a panel and close the one that is open; "" closes it."""
+        """Open a panel in place of the current one. "" closes it."""
         self.opened = key
-        for other, each in self._buttons.items():
-            update_traits(each, value=other == key)
+        for other, button in self._buttons.items():
+            update_traits(button, value=other == key)
         if not key:
             self._container.children = ()
         self._update_visibility()
@@ -87,7 +87,7 @@ class PanelDrawer:
         return tuple(self._factories)
 
     def set_hidden(self, hidden: bool) -> None:
-        """Hide the open panel while the pictures are hidden, if it would reveal the outcome of a step."""
+        """Conceal or show the panels that would reveal a hidden result."""
         self._hidden = hidden
         self._update_visibility()
 
@@ -99,11 +99,11 @@ class PanelDrawer:
         update_traits(self._container.layout, display=None if self._is_panel_visible else "none")
 
     def panel(self, key: str) -> Any:
-        """A panel that was opened before."""
+        """Return a panel that has been opened before."""
         return self._panels[key]
 
     def refresh(self) -> None:
-        """Bring the open panel up to date, unless it is hidden; an error in it is shown in its place."""
+        """Refresh the open panel unless it is concealed, and show any error in its place."""
         text = ""
         if self.opened and self._is_panel_visible:
             try:

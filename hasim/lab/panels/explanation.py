@@ -1,4 +1,4 @@
-"""The panel that answers "why?": the scores of each node, their result, and the configuration behind each score."""
+"""The panel that explains a resource's placement: its scores per node and the configuration behind them."""
 
 import re
 from html import escape
@@ -68,22 +68,22 @@ class ExplanationPanel:
 
 
 def render_answer(session: Session, resource: str | None, lang: str) -> str:
-    """The whole answer as HTML."""
+    """Render the explanation, evidence, remedies and scores of a resource."""
     cib = session.cib()
     if cib is None:
         return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
     if resource is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
-    origins, found = StatementIndex(cib), session.why(resource, lang=lang)
-    bills = compare_scores(cib, int(session.timestamp()), resource, zone=get_timezone(session.world.timezone))
+    origins, explanation = StatementIndex(cib), session.why(resource, lang=lang)
+    scores = compare_scores(cib, int(session.timestamp()), resource, zone=get_timezone(session.world.timezone))
     seen_by = next(name for name in session.nodes if session.view(name) is not None)
-    shown = [_render_evidence(line, origins, lang) for line in found.evidence]
+    shown = [_render_evidence(line, origins, lang) for line in explanation.evidence]
     parts = [
-        f'<p class="hasim-why-sentence" style="margin:2px 0 6px">{escape(found.cause)}</p>',
-        *(f"<p>{escape(note)}</p>" for note in found.notes),
+        f'<p class="hasim-why-sentence" style="margin:2px 0 6px">{escape(explanation.cause)}</p>',
+        *(f"<p>{escape(note)}</p>" for note in explanation.notes),
         _render_list("answer.evidence", shown, lang),
-        _render_list("answer.remedies", [_render_remedy(each, lang) for each in found.remedies], lang),
-        _render_breakdowns(bills, origins, lang, is_open=not found.is_problem),
+        _render_list("answer.remedies", [_render_remedy(remedy, lang) for remedy in explanation.remedies], lang),
+        _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem),
         f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=seen_by))}</div>',
     ]
     return _wrap("".join(parts), lang)
@@ -106,38 +106,39 @@ def _render_remedy(remedy: Remedy, lang: str) -> str:
     return escape(remedy.describe(lang)) + typed + besides
 
 
-def _render_breakdowns(found: ResourceScores, origins: StatementIndex, lang: str, *, is_open: bool) -> str:
-    """The scores of the resource on each node; `is_open` unfolds them, if the answer is about them."""
-    bills = "".join(render_breakdown(found, receipt, origins, lang) for receipt in rank_breakdowns(found))
-    due = _render_list("panel.why.actions", [escape(each.describe(lang)) for each in found.actions], lang)
+def _render_breakdowns(scores: ResourceScores, origins: StatementIndex, lang: str, *, is_open: bool) -> str:
+    """Render the scores on all nodes in a section that is expanded if `is_open`."""
+    breakdowns = "".join(render_breakdown(scores, breakdown, origins, lang) for breakdown in rank_breakdowns(scores))
+    due = _render_list("panel.why.actions", [escape(action.describe(lang)) for action in scores.actions], lang)
     return (
         f"<details{' open' if is_open else ''}><summary>{escape(translate('panel.why.bills', lang))}</summary>"
-        f'<div style="display:flex;flex-wrap:wrap;gap:10px">{bills}</div>{due}</details>'
+        f'<div style="display:flex;flex-wrap:wrap;gap:10px">{breakdowns}</div>{due}</details>'
     )
 
 
-def rank_breakdowns(found: ResourceScores) -> list[ScoreBreakdown]:
-    """The receipts: first that of the chosen node, then the others by falling score."""
+def rank_breakdowns(scores: ResourceScores) -> list[ScoreBreakdown]:
+    """Sort the breakdowns by descending score, with the chosen node first."""
 
-    def place(receipt: ScoreBreakdown) -> tuple[bool, int]:
-        return receipt.node != found.node, NEVER if receipt.score is None else -receipt.score
+    def place(breakdown: ScoreBreakdown) -> tuple[bool, int]:
+        return breakdown.node != scores.node, NEVER if breakdown.score is None else -breakdown.score
 
-    return sorted(found.breakdowns, key=place)
+    return sorted(scores.breakdowns, key=place)
 
 
-def render_breakdown(found: ResourceScores, receipt: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
-    """The scores of one node as HTML, each with the statement of the configuration that it comes from."""
-    chosen = receipt.node == found.node
-    head, *rest = receipt.format_lines(lang)
+def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
+    """Render the scores of one node, each with the statement that it comes from."""
+    chosen = breakdown.node == scores.node
+    head, *rest = breakdown.format_lines(lang)
     mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.chosen", lang))}</span>' if chosen else ""
-    margin = None if chosen or found.node is None else found.compute_margin(receipt)
-    if margin is not None and receipt.node not in found.unavailable_nodes:
-        mark = f' <span style="color:{OTHER}">({escape(translate("panel.why.margin", lang, margin=format_score(margin)))})</span>'
-    if receipt.node in found.unavailable_nodes:
+    margin = None if chosen or scores.node is None else scores.compute_margin(breakdown)
+    if margin is not None and breakdown.node not in scores.unavailable_nodes:
+        shortfall = translate("panel.why.margin", lang, margin=format_score(margin))
+        mark = f' <span style="color:{OTHER}">({escape(shortfall)})</span>'
+    if breakdown.node in scores.unavailable_nodes:
         mark += f" – {escape(translate('panel.why.down', lang))}"
-    owners = {1: receipt.resource}
+    owners = {1: breakdown.resource}
     rows = []
-    for depth, cause in receipt.flatten():
+    for depth, cause in breakdown.flatten():
         rows.append(_render_score(depth, cause, owners[depth], origins, lang))
         owners[depth + 1] = cause.resource or owners[depth]
     body = "".join(rows) or "".join(f'<div style="{LINE}">{escape(line.strip())}</div>' for line in rest)
@@ -169,12 +170,12 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
 
 
 def _highlight(statement: str, word: str) -> str:
-    """A statement in which the option (with its value) or the id is bold."""
-    found = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
-    if found is None:
+    """Escape a statement and put an id, or an option with its value, in bold."""
+    match = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
+    if match is None:
         return escape(statement)
-    before, after = statement[: found.start()], statement[found.end() :]
-    return f"{escape(before)}<b>{escape(found[0])}</b>{escape(after)}"
+    before, after = statement[: match.start()], statement[match.end() :]
+    return f"{escape(before)}<b>{escape(match[0])}</b>{escape(after)}"
 
 
 def _render_list(title: str, lines: list[str], lang: str) -> str:

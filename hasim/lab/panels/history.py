@@ -1,4 +1,4 @@
-"""The panel for time travel: a slider over all inputs, playback, jumps to notable moments, and branches."""
+"""The panel for navigating the history: a slider, playback, jumps to notable events, and branches."""
 
 from collections.abc import Callable
 
@@ -24,10 +24,10 @@ class HistoryPanel:
         self._list = widgets.HTML()
         self.widget = widgets.VBox([*rows, self._list])
 
-    def _button(self, key: str, press: Callable[[], None], icon: str = "") -> widgets.Button:
-        made = create_button(translate(f"panel.travel.{key}", self._lang), press, icon=icon)
-        made.add_class(f"hasim-{key}")
-        return made
+    def _button(self, key: str, on_click: Callable[[], None], icon: str = "") -> widgets.Button:
+        button = create_button(translate(f"panel.travel.{key}", self._lang), on_click, icon=icon)
+        button.add_class(f"hasim-{key}")
+        return button
 
     def _moving(self) -> widgets.HBox:
         self._slider = widgets.IntSlider(
@@ -106,10 +106,12 @@ class HistoryPanel:
     def _refresh_playing(self, future: bool) -> None:
         """Let the button that started the playback stop it."""
         playing = self._controller.player.playing
-        for made, key, icon in ((self._play, "play", "play"), (self._live, "live", "circle")):
+        for button, key, icon in ((self._play, "play", "play"), (self._live, "live", "circle")):
             on = playing == key
-            update_traits(made, description=translate("panel.travel.stop" if on else f"panel.travel.{key}", self._lang))
-            update_traits(made, icon="pause" if on else icon)
+            update_traits(
+                button, description=translate("panel.travel.stop" if on else f"panel.travel.{key}", self._lang)
+            )
+            update_traits(button, icon="pause" if on else icon)
         update_traits(self._play, disabled=not future and playing != "play")
         update_traits(self._live, disabled=future and playing != "live")
 

@@ -1,4 +1,4 @@
-"""The panel to load one's own configuration, which the Board then shows if it can run."""
+"""The panel that imports a configuration and opens it on the Board."""
 
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
@@ -19,9 +19,9 @@ class ImportConfigPanel:
     def refresh(self) -> None:
         """Do nothing: the findings do not depend on the state of the session."""
 
-    def _open(self, taken: ImportedConfig) -> None:
+    def _open(self, config: ImportedConfig) -> None:
         controller = self._controller
         controller.open(
-            taken.create_session(self._lang), imported_config=taken, note=translate("own.opened", self._lang)
+            config.create_session(self._lang), imported_config=config, note=translate("own.opened", self._lang)
         )
         controller.panel = "own"

@@ -1,4 +1,4 @@
-"""The panel with figures of the session: select one, watch it change with each step, and save it as a file."""
+"""The panel that shows one plot of the session and offers it for download."""
 
 import base64
 from functools import partial
@@ -37,14 +37,14 @@ class PlotsPanel:
         self._large = widgets.Checkbox(description=translate("panel.pictures.large", lang), indent=False)
         self._large.layout = widgets.Layout(width="auto", margin="2px 8px")
         self._link, self._picture = widgets.HTML(), widgets.HTML()
-        for each, kind in ((self._picker, "choice"), (self._number, "transition"), (self._large, "large")):
-            each.add_class(f"hasim-picture-{kind}")
-            each.observe(lambda _: self._show(), "value")
+        for control, kind in ((self._picker, "choice"), (self._number, "transition"), (self._large, "large")):
+            control.add_class(f"hasim-picture-{kind}")
+            control.observe(lambda _: self._show(), "value")
         self._saves = saves = [
             create_button(translate(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS
         ]
-        for each, kind in zip(saves, KINDS, strict=True):
-            each.add_class(f"hasim-picture-{kind}")
+        for control, kind in zip(saves, KINDS, strict=True):
+            control.add_class(f"hasim-picture-{kind}")
         self._changing = False
         words = create_label(translate("panel.pictures.choice", lang))
         row = widgets.HBox([words, self._picker, self._number, self._large, *saves, self._link])
@@ -58,7 +58,7 @@ class PlotsPanel:
         self._picker.value = name
 
     def refresh(self) -> None:
-        """Draw the chosen picture of the session as it is now."""
+        """Redraw the selected plot from the session."""
         self._changing = True
         try:
             set_options(self._number, list_transitions(self._controller.session, self._lang))
@@ -109,16 +109,16 @@ class PlotsPanel:
 
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
-    """The transitions that can be chosen: the present one, then those of the past, the last one first."""
-    found: list[tuple[str, int | None]] = [(translate("panel.pictures.latest", lang), None)]
+    """Return the dropdown options for the current transition and the past ones, latest first."""
+    options: list[tuple[str, int | None]] = [(translate("panel.pictures.latest", lang), None)]
     numbers = set()
     for record in reversed(session.records()):
         number = record.number if isinstance(record, TransitionRecord) else None
         if number is not None and number not in numbers:
             numbers.add(number)
-            words = translate("transition.title.past", lang, number=number, time=round(record.time / 1000))
-            found.append((words, number))
-    return tuple(found)
+            label = translate("transition.title.past", lang, number=number, time=round(record.time / 1000))
+            options.append((label, number))
+    return tuple(options)
 
 
 def _render_download_link(data: bytes, name: str, kind: str) -> str:

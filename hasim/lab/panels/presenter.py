@@ -64,7 +64,8 @@ class PresenterPanel:
         try:
             self._controller.lecture.loads(bytes(event["new"][0]["content"]).decode("utf-8"))
         except (SessionError, UnicodeDecodeError) as error:
-            text = f'<div role="alert" style="{ALERT_STYLE}">{escape(translate("teach.not_read", self._lang, error=error))}</div>'
+            message = translate("teach.not_read", self._lang, error=error)
+            text = f'<div role="alert" style="{ALERT_STYLE}">{escape(message)}</div>'
         update_traits(self._error, value=text)
         self._upload.value = ()
         self._controller.refresh()

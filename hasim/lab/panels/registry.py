@@ -1,7 +1,4 @@
-"""The table of the Board's panels, in the order of their buttons.
-
-A panel's name is part of its message key.
-"""
+"""The Board's panels, in the order of their buttons."""
 
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -43,12 +40,11 @@ PANELS: Mapping[str, Callable[[BoardController, str], DrawerPanel]] = {
     "keep": SaveOpenPanel,
     "own": ImportConfigPanel,
 }
-"""The class of each panel, which is called with a Board and a language."""
 
 GROUPS: Mapping[str, str] = {"why": "understand", "operate": "act", "events": "look", "teach": "session"}
-"""The first panel of each group of buttons, and the group's name (a "drawer.*" message)."""
+"""The first panel of each button group, and the name of the group."""
 
 
 def create_panel_factories(controller: BoardController) -> dict[str, Callable[[], DrawerPanel]]:
-    """The function that creates each panel for a Board."""
-    return {key: partial(make, controller, controller.lang) for key, make in PANELS.items()}
+    """Return a function that creates each panel, by key."""
+    return {key: partial(panel_class, controller, controller.lang) for key, panel_class in PANELS.items()}

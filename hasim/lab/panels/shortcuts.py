@@ -74,21 +74,21 @@ HANDLED_KEYS: Final = (*(key for each in SHORTCUTS for key in each.keys), *PANEL
 
 
 def handle_key(controller: BoardController, key: str) -> None:
-    """Carry out the shortcut of a key; other keys are ignored."""
+    """Run the shortcut for a key. Other keys are ignored."""
     if key in PANEL_KEYS:
         panel = PANEL_KEYS[key]
         controller.panel = "" if controller.panel == panel else panel
     else:
-        for each in SHORTCUTS:
-            if key in each.keys and each.action:
-                each.action(controller)
+        for shortcut in SHORTCUTS:
+            if key in shortcut.keys and shortcut.action:
+                shortcut.action(controller)
 
 
 class ShortcutsPanel:
     """The panel that lists all keys, in the learner's language."""
 
     def __init__(self, _: BoardController, lang: str) -> None:
-        rows = [(" ".join(each.keys), translate(each.message, lang)) for each in SHORTCUTS]
+        rows = [(" ".join(shortcut.keys), translate(shortcut.message, lang)) for shortcut in SHORTCUTS]
         rows += [
             (key, translate("key.panel", lang, panel=translate(f"panel.{panel}", lang)))
             for key, panel in PANEL_KEYS.items()

@@ -1,4 +1,4 @@
-"""The panel with a terminal: a command line for each node, with its history."""
+"""The panel with a terminal for each node."""
 
 import re
 
@@ -65,11 +65,11 @@ class TerminalPanel:
         else:
             self._controller.run_actions(lambda: _combine_lines(node, lines))
 
-    def _complete(self, text: str, at: int) -> None:
-        found = complete_line(self._controller.session.world, self._node.value, text, at)
-        self._offers = found.candidates if found.line == text else ()
-        if found.line != text:
-            self.terminal.set_input(found.line, found.cursor)
+    def _complete(self, text: str, cursor: int) -> None:
+        completion = complete_line(self._controller.session.world, self._node.value, text, cursor)
+        self._offers = completion.candidates if completion.line == text else ()
+        if completion.line != text:
+            self.terminal.set_input(completion.line, completion.cursor)
         self.refresh()
 
     def _clear(self) -> None:
@@ -80,7 +80,7 @@ class TerminalPanel:
 
 
 def _combine_lines(node: str, lines: list[str]) -> UserAction:
-    """All lines as one step, one after the other, even if one of them fails."""
+    """Combine lines into one action that runs all of them, even after a failure."""
     return UserAction(
         create_run_action(node, lines[-1]).data,
         first=tuple(create_run_action(node, line) for line in lines[:-1]),
@@ -89,7 +89,7 @@ def _combine_lines(node: str, lines: list[str]) -> UserAction:
 
 
 def list_command_history(session: Session, node: str) -> tuple[str, ...]:
-    """The commands that were typed on a node, each once, the latest last; undone ones are included."""
+    """Return the distinct commands typed on a node, including undone ones, latest last."""
     steps = (*session.history, *session.redo_stack)
     lines = [
         step.input.action.line
@@ -100,19 +100,19 @@ def list_command_history(session: Session, node: str) -> tuple[str, ...]:
 
 
 def format_transcript(session: Session, node: str, since: int = 0, lang: str = "en") -> str:
-    """The last commands on a node with their output, without the session's first `since` inputs."""
+    """Return the last commands on a node with their output, skipping the first `since` inputs."""
     worlds = [session.initial_world, *(step.world for step in session.history)]
-    typed = []
+    entries = []
     for before, step in list(zip(worlds, session.history, strict=False))[since:]:
         action = step.input.action
         if isinstance(action, RunAction) and action.node == node:
             printed = truncate_middle(COLOURS.sub("", step.result.stdout + step.result.stderr), lang)
-            typed.append(f"{format_prompt(before, node)}{action.line}\n{printed.rstrip(chr(10))}".rstrip("\n"))
-    return "\n".join(typed[-MAX_COMMANDS:])
+            entries.append(f"{format_prompt(before, node)}{action.line}\n{printed.rstrip(chr(10))}".rstrip("\n"))
+    return "\n".join(entries[-MAX_COMMANDS:])
 
 
 def truncate_middle(text: str, lang: str) -> str:
-    """A long text without its middle."""
+    """Shorten a long text by removing its middle."""
     if len(text) <= MAX_OUTPUT_LENGTH:
         return text
     half = MAX_OUTPUT_LENGTH // 2
@@ -120,9 +120,9 @@ def truncate_middle(text: str, lang: str) -> str:
     return f"{text[:half]}\n{left_out}\n{text[-half:]}"
 
 
-def format_columns(offers: tuple[str, ...], width: int = 100) -> str:
-    """Several words in columns, as a shell lists them."""
-    each = max(map(len, offers)) + 2
-    count = max(width // each, 1)
-    rows = [offers[start : start + count] for start in range(0, len(offers), count)]
-    return "\n".join("".join(word.ljust(each) for word in row).rstrip() for row in rows)
+def format_columns(words: tuple[str, ...], width: int = 100) -> str:
+    """Arrange words in columns, as a shell lists completions."""
+    column_width = max(map(len, words)) + 2
+    count = max(width // column_width, 1)
+    rows = [words[start : start + count] for start in range(0, len(words), count)]
+    return "\n".join("".join(word.ljust(column_width) for word in row).rstrip() for row in rows)

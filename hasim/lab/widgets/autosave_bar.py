@@ -1,4 +1,4 @@
-"""Messages about the autosave on the Board, with buttons to resume an earlier session or to begin afresh."""
+"""The banner that shows autosave messages and offers to resume an earlier session."""
 
 from html import escape
 
@@ -36,15 +36,15 @@ class AutosaveBar(ObservingView):
     def refresh(self) -> None:
         """Update the messages and buttons."""
         lines = list(self._autosave.messages)
-        offer = self._autosave.resumable
-        if offer is not None:
+        resumable = self._autosave.resumable
+        if resumable is not None:
             key = "keep.offer.other" if self._autosave.has_other_start else "keep.offer"
             lines.append(
-                translate(key, self._lang, count=offer.input_count) + " " + translate("keep.offer.hint", self._lang)
+                translate(key, self._lang, count=resumable.input_count) + " " + translate("keep.offer.hint", self._lang)
             )
         if self._autosave.error:
             lines.append(translate("keep.stopped", self._lang, reason=self._autosave.error))
-        self._show(lines, offer is not None)
+        self._show(lines, resumable is not None)
 
     def _show(self, lines: list[str], buttons: bool) -> None:
         text = "<br>".join(map(escape, lines))

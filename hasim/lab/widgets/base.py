@@ -54,13 +54,15 @@ class ObservingView(ABC):
         self._subscriptions.callback(source.unobserve, handler, trait)
 
 
-def create_button(text: str, press: ClickHandler, *, style: str = "", tip: str = "", icon: str = "") -> widgets.Button:
-    """A button that calls `press` when it is clicked."""
-    made = widgets.Button(
+def create_button(
+    text: str, on_click: ClickHandler, *, style: str = "", tip: str = "", icon: str = ""
+) -> widgets.Button:
+    """Create a button that calls `on_click`."""
+    button = widgets.Button(
         description=text, button_style=style, tooltip=tip, icon=icon, layout=widgets.Layout(**COMPACT_LAYOUT)
     )
-    made.on_click(lambda _: press())
-    return made
+    button.on_click(lambda _: on_click())
+    return button
 
 
 def dispose(widget: widgets.Widget) -> None:
@@ -78,26 +80,26 @@ def update_traits(widget: widgets.Widget, **traits: object) -> None:
 
 
 def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:
-    """Offer other options in a dropdown, keeping the choice where it still exists."""
+    """Replace the options of a dropdown, keeping the selection if it still exists."""
     if tuple(widget.options) == options:
         return
-    chosen = widget.value
+    selected = widget.value
     values = [option[1] if isinstance(option, tuple) else option for option in options]
     widget.options = options
-    widget.value = chosen if chosen in values else next(iter(values), None)
+    widget.value = selected if selected in values else next(iter(values), None)
 
 
 def create_label(text: str) -> widgets.HTML:
-    """A text before a control."""
+    """Create the label that precedes a control."""
     return widgets.HTML(escape(text), layout=widgets.Layout(margin="2px 4px"))
 
 
 def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
-    """Label a control, also for screen readers; a width in em is that of the control without the label."""
+    """Give a control an accessible label, and widen it accordingly if its width is in em."""
     widget.description = text
     widget.style.description_width = "initial"
     width = widget.layout.width
     if width is not None and width.endswith("em"):
-        room = sum(1.1 if ord(letter) > 0xFF else 0.6 for letter in text) + 1
-        widget.layout.width = f"calc({width} + {room:.1f}em)"
+        label_width = sum(1.1 if ord(letter) > 0xFF else 0.6 for letter in text) + 1
+        widget.layout.width = f"calc({width} + {label_width:.1f}em)"
     return widget

@@ -14,11 +14,7 @@ from hasim.lab.widgets.base import ClickHandler, create_button, update_traits
 
 @dataclass(frozen=True, slots=True)
 class NodeButtonState:
-    """What determines the buttons of a node.
-
-    `state` is the node's state in the cluster, `member` whether any node has a view of the cluster (if not, standby is
-    impossible), `list_killable` the resources that can be killed on the node.
-    """
+    """The state that a node's buttons depend on. `member` is whether the cluster runs on any node."""
 
     powered: bool
     state: str
@@ -45,8 +41,8 @@ class NodeButtons:
         self._kill = create_button("", lambda: self.kill(self._kill_target.value), style="danger", icon="bolt")
         self._power = create_button("", lambda: self.power(not self._powered), style="warning", icon="power-off")
         self._standby = create_button("", lambda: self.standby(not self._in_standby), icon="pause")
-        for made, kind in ((self._kill, "kill"), (self._power, "power"), (self._standby, "standby")):
-            made.add_class(f"hasim-{kind}-{self.name}")
+        for button, kind in ((self._kill, "kill"), (self._power, "power"), (self._standby, "standby")):
+            button.add_class(f"hasim-{kind}-{self.name}")
         self.widget = widgets.HBox([label, self._kill_target, self._kill, self._power, self._standby])
 
     _powered: bool = field(init=False)
@@ -76,13 +72,13 @@ class NodeButtons:
         )
 
     def _update_kill_button(self) -> None:
-        victim = self._kill_target.value
-        if victim:
-            text = translate("board.kill", self.lang, resource=victim)
-            tip = translate("board.kill.tip", self.lang, resource=victim, node=self.name)
+        resource = self._kill_target.value
+        if resource:
+            text = translate("board.kill", self.lang, resource=resource)
+            tip = translate("board.kill.tip", self.lang, resource=resource, node=self.name)
         else:
             text, tip = translate("board.kill.nothing", self.lang), translate("board.kill.nothing.tip", self.lang)
-        update_traits(self._kill, description=text, tooltip=tip, disabled=not victim)
+        update_traits(self._kill, description=text, tooltip=tip, disabled=not resource)
 
 
 @dataclass(slots=True)
@@ -105,10 +101,12 @@ class ResourceButtons:
         to = widgets.HTML(translate("board.to", self.lang), layout=widgets.Layout(margin="2px"))
         self.widget = widgets.HBox([label, self._resource, self._buttons[0], *self._buttons[1:], to, self._node])
 
-    def _create_button(self, key: str, act: Callable[[str, str], None]) -> widgets.Button:
-        made = create_button(translate(f"board.{key}", self.lang), lambda: act(self._resource.value, self._node.value))
-        made.add_class(f"hasim-{key}")
-        return made
+    def _create_button(self, key: str, action: Callable[[str, str], None]) -> widgets.Button:
+        button = create_button(
+            translate(f"board.{key}", self.lang), lambda: action(self._resource.value, self._node.value)
+        )
+        button.add_class(f"hasim-{key}")
+        return button
 
     def refresh(self, resources: Sequence[str]) -> None:
         """Offer these resources, keeping the selection if it still exists."""
@@ -116,20 +114,21 @@ class ResourceButtons:
             chosen = self._resource.value
             self._resource.options = tuple(resources)
             self._resource.value = chosen if chosen in resources else next(iter(resources), None)
-        for made in self._buttons:
-            update_traits(made, disabled=not resources)
+        for button in self._buttons:
+            update_traits(button, disabled=not resources)
 
 
 def _create_button_row(
     keys: Mapping[str, tuple[str, ClickHandler]], lang: str
 ) -> tuple[widgets.HBox, dict[str, widgets.Button]]:
-    """A row of buttons, and the buttons by key, from {message key after "board.": (icon, callback)}."""
-    made = {
-        key: create_button(translate(f"board.{key}", lang), press, icon=icon) for key, (icon, press) in keys.items()
+    """Create a row from {message key: (icon, callback)} and return it with its buttons by key."""
+    buttons = {
+        key: create_button(translate(f"board.{key}", lang), on_click, icon=icon)
+        for key, (icon, on_click) in keys.items()
     }
-    for key, each in made.items():
-        each.add_class(f"hasim-{key}")
-    return widgets.HBox(list(made.values())), made
+    for key, button in buttons.items():
+        button.add_class(f"hasim-{key}")
+    return widgets.HBox(list(buttons.values())), buttons
 
 
 class ClusterControls:
@@ -200,9 +199,9 @@ class ClusterControls:
         if hidden:
             return
         views = {name: session.view(name) for name in session.nodes}
-        told = next((view for view in views.values() if view is not None), None)
+        cluster_view = next((view for view in views.values() if view is not None), None)
         for name, row in self._rows.items():
-            state = told.nodes.get(name, "offline") if told else "stopped"
+            state = cluster_view.nodes.get(name, "offline") if cluster_view else "stopped"
             powered = session.world.machines[name].power != "off"
-            row.refresh(NodeButtonState(powered, state, told is not None, tuple(list_killable(session, name))))
-        self._resources.refresh(list_movable(session) if told else ())
+            row.refresh(NodeButtonState(powered, state, cluster_view is not None, tuple(list_killable(session, name))))
+        self._resources.refresh(list_movable(session) if cluster_view else ())

@@ -1,4 +1,4 @@
-"""The animated picture of the cluster in the page: it shows how the present state came about."""
+"""The animated cluster diagram, and the animator that turns new steps into its frames."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from hasim.session.timeline import Timeline
 
 SEND_DELAY = 0.002
-"""Seconds that the kernel's other thread gets to send the first frame, before the rest of the step is computed."""
+"""Seconds to sleep so that the kernel's I/O thread sends the first frame before the step continues."""
 
 
 class ClusterWidget(anywidget.AnyWidget):
@@ -54,7 +54,7 @@ class ClusterWidget(anywidget.AnyWidget):
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
         self.animation = ClusterAnimation(())
-        """The film that is shown, to be saved when the page asks for it."""
+        """The current animation, kept for export."""
         self._source: tuple[Session, Session] | None = None
         self.on_msg(self._handle_message)
 
@@ -106,7 +106,7 @@ class ClusterWidget(anywidget.AnyWidget):
         self.send({"invalidate": True})
 
     def _send_animation(self) -> None:
-        """Send the film to the page as one animated SVG, to be saved as a file."""
+        """Send the animation to the page as an SVG file to download."""
         from hasim.export.animated_svg import render_animated_svg
 
         self.send({"svg": render_animated_svg(self.animation.frames, self.view_data["lang"], self.animation.summary)})
@@ -114,7 +114,7 @@ class ClusterWidget(anywidget.AnyWidget):
 
 @dataclass(frozen=True, slots=True)
 class ShownAnimation:
-    """A film that was shown: its name in the page, the world before it, and the film itself."""
+    """An animation, its name in the page, and the state that it started from."""
 
     name: str
     before: World
@@ -122,13 +122,13 @@ class ShownAnimation:
 
 
 class ClusterAnimator:
-    """Turns a session's history into what `ClusterWidget` shows: a film of new steps, or a still picture after going back.
+    """Sends new steps to a ClusterWidget as an animation, or a still frame after an undo.
 
-    Everything that one cell of the notebook does is one film. If `live` is None, films are made but not shown.
+    All steps of one cell form one animation. Without a widget, animations are built but not shown.
     """
 
-    def __init__(self, live: ClusterWidget | None, lang: str) -> None:
-        self._widget, self.lang = live, lang
+    def __init__(self, widget: ClusterWidget | None, lang: str) -> None:
+        self._widget, self.lang = widget, lang
         self._numbers = count(1)
         self._number = 0
         self._origin: World | None = None
@@ -137,15 +137,15 @@ class ClusterAnimator:
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
         self.second_language = ""
-        """A second language for the sentence of a film, "" for none."""
+        """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
 
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
-        """The world before the new steps, and these steps; none if the session went back or is another one."""
-        past, now = self._shown_history, session.history
-        if self._origin is not session.initial_world or any(a is not b for a, b in zip(past, now, strict=False)):
+        """Return the steps not shown yet and the state before them. There are none after an undo or a switch."""
+        shown, history = self._shown_history, session.history
+        if self._origin is not session.initial_world or any(a is not b for a, b in zip(shown, history, strict=False)):
             return session.world, ()
-        return (past[-1].world if past else session.initial_world), now[len(past) :]
+        return (shown[-1].world if shown else session.initial_world), history[len(shown) :]
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
@@ -156,14 +156,14 @@ class ClusterAnimator:
             time.sleep(SEND_DELAY)
 
     def show_question(self, question: str) -> None:
-        """Keep the present picture, under a question; what is done meanwhile will be part of the next film."""
+        """Freeze the diagram under a question. Steps taken meanwhile become part of the next animation."""
         if self._widget is not None:
-            told = {"animation_id": "", "summary": "", "translation": "", "moved": {}}
-            asked = {**told, "number": next(self._numbers), "question": question}
+            cleared = {"animation_id": "", "summary": "", "translation": "", "moved": {}}
+            fields = {**cleared, "number": next(self._numbers), "question": question}
             last = self._widget.view_data["frames"][-1:]
             self._widget.view_data = {
                 **self._widget.view_data,
-                **asked,
+                **fields,
                 "frames": last,
                 "skip_animation": True,
                 "incomplete": False,
@@ -171,7 +171,7 @@ class ClusterAnimator:
             self._shown_world = None
 
     def show(self, session: Session, name: str) -> None:
-        """Show everything that is new since the last film."""
+        """Animate all steps since the last finished animation."""
         before, new = self._find_new_steps(session)
         if not new and self._shown_world is session.world:
             return
@@ -187,19 +187,19 @@ class ClusterAnimator:
             self.finish()
 
     def finish(self) -> ShownAnimation | None:
-        """End the present film, so that further steps begin another one; returns the film that ended, if any."""
-        told, self._unfinished = self._unfinished, None
+        """End the current animation and return it, if any. Further steps start a new one."""
+        finished, self._unfinished = self._unfinished, None
         self._number = 0
         self._origin, self._shown_history = self._next
-        return told
+        return finished
 
     @property
     def _key(self) -> str:
-        """The name of the present film in the page."""
+        """The name of the current animation in the page."""
         return f"{self._widget.board if self._widget else 'session'}-{self._number}"
 
     def show_message(self, session: Session, name: str, text: str) -> None:
-        """Show a text in place of the picture; the page gets no other data than the time."""
+        """Replace the diagram with a message."""
         clock = f"{to_local_time(session.timestamp(), session.world.timezone):%H:%M:%S}"
         self._number, self._shown_world = next(self._numbers), None
         self._send(
@@ -217,7 +217,7 @@ class ClusterAnimator:
         self,
         session: Session,
         name: str,
-        made: ClusterAnimation,
+        animation: ClusterAnimation,
         *,
         veil: str = "",
         more: bool = False,
@@ -227,15 +227,15 @@ class ClusterAnimator:
     ) -> None:
         if self._widget is None:
             return
-        missed = "" if veil else describe_outage(made.frames[-1].view, self.lang)
-        self._widget.animation = made
+        outage_hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
+        self._widget.animation = animation
         self._widget.view_data = {
             "number": self._number,
             "animation_id": self._key,
             "session": name,
             "lang": self.lang,
-            "frames": [frame.to_json(self.lang) for frame in made.frames],
-            "summary": "" if more else made.summary,
+            "frames": [frame.to_json(self.lang) for frame in animation.frames],
+            "summary": "" if more else animation.summary,
             "skip_animation": at_rest,
             "incomplete": more,
             "placeholder": veil,
@@ -243,22 +243,22 @@ class ClusterAnimator:
             "moved": moved or {},
             "translation": also,
             "plot": self._widget.view_data.get("plot", 0) + 1,
-            "labels": get_labels(self.lang) | ({"hint": missed} if missed else {}),
+            "labels": get_labels(self.lang) | ({"hint": outage_hint} if outage_hint else {}),
         }
         if not more:
             self._widget.set_plot_source(None if veil else session)
 
 
-def find_moved_instances(before: ClusterView, now: ClusterView) -> dict[str, str]:
-    """The earlier machine of each item that runs on one machine, and on another one than before, by the item's key."""
-    old, new = _group_nodes_by_key(before), _group_nodes_by_key(now)
+def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:
+    """Return the previous node of each instance that moved from one single node to another."""
+    old, new = _group_nodes_by_key(before), _group_nodes_by_key(after)
     return {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
 
 
-def _group_nodes_by_key(seen: ClusterView) -> dict[str, list[str]]:
-    """The machines on which each item runs, by the item's key."""
-    found: dict[str, list[str]] = {}
-    for instance in seen.instances:
+def _group_nodes_by_key(view: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes on which each instance runs."""
+    nodes: dict[str, list[str]] = {}
+    for instance in view.instances:
         if instance.state == "running":
-            found.setdefault(instance.key, []).append(instance.node.name)
-    return found
+            nodes.setdefault(instance.key, []).append(instance.node.name)
+    return nodes

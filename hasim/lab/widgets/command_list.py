@@ -44,7 +44,7 @@ class CommandList(anywidget.AnyWidget):
 
 
 class EquivalentCommandsBar:
-    """A list of commands that is hidden while it is empty."""
+    """The last command in crm, pcs and low-level syntax."""
 
     def __init__(self, controller: BoardController) -> None:
         self._controller = controller
@@ -52,19 +52,16 @@ class EquivalentCommandsBar:
         self.widget.add_class("hasim-equivalents")
 
     def refresh(self) -> None:
-        """Show the equivalents of the session's last command; if they cannot be found, show nothing.
-
-        While the pictures are hidden, nothing is shown, because it could reveal what the command changed.
-        """
+        """Show the equivalents of the last command, unless they would reveal a hidden result."""
         try:
             session = self._controller.session
-            said: ToolCommands = (
+            commands: ToolCommands = (
                 ()
                 if self._controller.hidden
                 else find_last_equivalents(session, find_variable_name(session, "session"))
             )
         except Exception as error:
             report_error(error)
-            said = ()
-        self.widget.show(said)
-        update_traits(self.widget.layout, display=None if said else "none")
+            commands = ()
+        self.widget.show(commands)
+        update_traits(self.widget.layout, display=None if commands else "none")

@@ -1,4 +1,4 @@
-"""A box to load one's own configuration, and the findings about it; for the Board's panel and for `import_cluster`."""
+"""The form for importing a configuration, with its import notes and the scheduler's forecast."""
 
 from collections.abc import Callable, Iterable, Mapping
 from html import escape
@@ -17,43 +17,46 @@ from hasim.views.palette import LIGHT
 CELL = f"border:1px solid {LIGHT.divider};padding:3px 8px;text-align:left;vertical-align:top"
 
 MAX_CAUSES = 5
-"""The number of resources that run nowhere for which the cause is given; finding each of them takes time."""
+"""The maximum number of stopped resources to explain, because each explanation is slow."""
 
 
-def render_import_notes(taken: ImportedConfig, lang: str) -> str:
-    """The kind of the configuration, whether it can run, and everything that is different in hasim."""
-    mode = "own.live" if taken.mode is ImportMode.LIVE else "own.static"
-    nodes, resources = len(taken.nodes), taken.resource_count
-    told = f"{translate(f'own.kind.{taken.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
+def render_import_notes(config: ImportedConfig, lang: str) -> str:
+    """Render the format of a configuration, whether it can be simulated, and its import notes."""
+    mode = "own.live" if config.mode is ImportMode.LIVE else "own.static"
+    nodes, resources = len(config.nodes), config.resource_count
+    summary = (
+        f"{translate(f'own.kind.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
+    )
     names = [translate(f"own.column.{name}", lang) for name in ("element", "done", "means")]
     rows = [
-        (each.describe_elements(lang), each.describe_handling(lang), each.describe_consequence(lang))
-        for each in taken.notes
+        (note.describe_elements(lang), note.describe_handling(lang), note.describe_consequence(lang))
+        for note in config.notes
     ]
     title = translate("own.findings", lang)
-    body = f"<p><b>{escape(told)}</b></p><details open><summary>{escape(title)}</summary>{_render_table(names, rows)}</details>"
+    table = _render_table(names, rows)
+    body = f"<p><b>{escape(summary)}</b></p><details open><summary>{escape(title)}</summary>{table}</details>"
     return f'<div class="hasim-import-findings" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
 
-def render_forecast(found: SchedulerForecast, lang: str) -> str:
-    """The scheduler's actions, where each resource would run after them, and why some would run nowhere."""
-    actions = "".join(f"<li><code>{escape(line)}</code></li>" for line in found.actions)
-    did = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('own.actions.none', lang))}</p>"
+def render_forecast(forecast: SchedulerForecast, lang: str) -> str:
+    """Render the scheduler's actions, the resulting placement, and why resources would stay stopped."""
+    actions = "".join(f"<li><code>{escape(line)}</code></li>" for line in forecast.actions)
+    action_list = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('own.actions.none', lang))}</p>"
     names = [translate(f"own.places.{name}", lang) for name in ("resource", "before", "after", "moved")]
-    moved = {name: translate("own.places.yes", lang) for name in found.moved}
-    if found.stopped:
-        asked = CibExplainer(found.cib, lang)
-        moved |= {name: asked.why(name).cause for name in found.stopped[:MAX_CAUSES]}
+    moved = {name: translate("own.places.yes", lang) for name in forecast.moved}
+    if forecast.stopped:
+        explainer = CibExplainer(forecast.cib, lang)
+        moved |= {name: explainer.why(name).cause for name in forecast.stopped[:MAX_CAUSES]}
     rows = [
         (
             name,
-            _format_roles(found.before[name], lang),
-            _format_roles(found.after.get(name, {}), lang),
+            _format_roles(forecast.before[name], lang),
+            _format_roles(forecast.after.get(name, {}), lang),
             moved.get(name, ""),
         )
-        for name in sorted(found.before, key=lambda name: (name not in moved, name))
+        for name in sorted(forecast.before, key=lambda name: (name not in moved, name))
     ]
-    parts = [f"<p><b>{escape(translate('own.actions', lang))}</b></p>", did]
+    parts = [f"<p><b>{escape(translate('own.actions', lang))}</b></p>", action_list]
     parts += [f"<p><b>{escape(translate('own.places', lang))}</b></p>", _render_table(names, rows)]
     return (
         f'<div class="hasim-import-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
@@ -75,13 +78,10 @@ NOTHING, DEAD, DOWN = "nothing", "dead", "down"
 
 
 class ConfigUpload:
-    """Loads a configuration that is pasted or uploaded, and shows the findings about it.
+    """Imports a pasted or uploaded configuration, and calls `on_import` if it can be simulated."""
 
-    `live` is called with a configuration that can run; for any other, the scheduler's decisions can be asked for.
-    """
-
-    def __init__(self, lang: str, live: Callable[[ImportedConfig], None]) -> None:
-        self._lang, self._live = lang, live
+    def __init__(self, lang: str, on_import: Callable[[ImportedConfig], None]) -> None:
+        self._lang, self._live = lang, on_import
         self._taken: ImportedConfig | None = None
         self._text = widgets.Textarea(
             description=translate("own.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
@@ -95,8 +95,8 @@ class ConfigUpload:
         )
         self._upload.observe(self._on_upload, "value")
         go = create_button(translate("own.go", lang), self._on_paste, style="primary", icon="sign-in")
-        for key, made in (("text", self._text), ("upload", self._upload), ("go", go)):
-            made.add_class(f"hasim-import-{key}")
+        for key, control in (("text", self._text), ("upload", self._upload), ("go", go)):
+            control.add_class(f"hasim-import-{key}")
         intro = widgets.HTML(f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("own.intro", lang))}</div>')
         self._told = widgets.HTML()
         self._ask = self._create_forecast_form()
@@ -111,15 +111,15 @@ class ConfigUpload:
         events = [(translate(f"own.ask.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
         go = create_button(translate("own.ask.go", lang), self._forecast, style="primary", icon="question")
-        for key, made in (("node", self._node), ("event", self._event), ("ask", go)):
-            made.add_class(f"hasim-import-{key}")
-        words = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
+        for key, control in (("node", self._node), ("event", self._event), ("ask", go)):
+            control.add_class(f"hasim-import-{key}")
+        labels = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
         return widgets.HBox(
-            [words[0], self._event, words[1], self._node, go],
+            [labels[0], self._event, labels[1], self._node, go],
             layout=widgets.Layout(display="none", flex_flow="row wrap"),
         )
 
-    # -- taking it --------------------------------------------------------------------------------------------------
+    # -- importing --------------------------------------------------------------------------------------------------
 
     def _on_upload(self, event: dict[str, Any]) -> None:
         for file in event["new"]:
@@ -135,31 +135,31 @@ class ConfigUpload:
     def load(self, data: str | bytes) -> None:
         """Load a configuration; errors are shown in the box."""
         try:
-            taken = parse_config(data)
+            config = parse_config(data)
         except ConfigImportError as error:
             self._show_error(translate("own.error.unsupported", self._lang, error=error.describe(self._lang)))
         except (CibError, ValueError) as error:
             self._show_error(translate("own.error.unsupported", self._lang, error=error))
         else:
-            self.show_notes(taken)
+            self.show_notes(config)
             if self._text.value == data:  # else the page and the notebook keep what was pasted
-                update_traits(self._text, value=taken.dump_sanitized() or data)
-            if taken.mode is ImportMode.LIVE:
-                self._live(taken)
+                update_traits(self._text, value=config.dump_sanitized() or data)
+            if config.mode is ImportMode.LIVE:
+                self._live(config)
 
     def _show_error(self, reason: str) -> None:
         update_traits(
             self._told, value=f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
         )
 
-    def show_notes(self, taken: ImportedConfig) -> None:
-        """Show the findings about a configuration."""
-        self._taken = taken
-        update_traits(self._told, value=render_import_notes(taken, self._lang))
+    def show_notes(self, config: ImportedConfig) -> None:
+        """Show the import notes of a configuration."""
+        self._taken = config
+        update_traits(self._told, value=render_import_notes(config, self._lang))
         update_traits(self._answer, value="")
-        static = taken.mode is ImportMode.STATIC
-        self._node.options = taken.nodes if static else ()
-        self._node.value = taken.nodes[0] if static and taken.nodes else None
+        static = config.mode is ImportMode.STATIC
+        self._node.options = config.nodes if static else ()
+        self._node.value = config.nodes[0] if static and config.nodes else None
         update_traits(self._ask.layout, display=None if static else "none")
 
     # -- asking the scheduler -----------------------------------------------------------------------------------------
@@ -168,5 +168,5 @@ class ConfigUpload:
         if self._taken is None:
             return
         node = (self._node.value,) if self._node.value else ()
-        dead, down = (node if self._event.value == each else () for each in (DEAD, DOWN))
+        dead, down = (node if self._event.value == event else () for event in (DEAD, DOWN))
         update_traits(self._answer, value=render_forecast(self._taken.forecast(dead=dead, down=down), self._lang))

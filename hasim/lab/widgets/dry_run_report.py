@@ -1,4 +1,4 @@
-"""The result of a trial as HTML: what would change, what would happen to the resources, and the output of the tools."""
+"""Render a configuration dry run as HTML: the diff, the impact on resources and the output of the tools."""
 
 from html import escape
 
@@ -18,46 +18,47 @@ CELL = "text-align:left;vertical-align:top;padding:1px 12px 1px 0"
 PLAIN_ROLES = ("Started",)
 
 
-def render_dry_run(trial: DryRun, lang: str) -> str:
-    """The whole result of a trial."""
-    parts = [_render_accepted(trial, lang)] if trial.accepted else [_render_rejected(trial, lang)]
+def render_dry_run(dry_run: DryRun, lang: str) -> str:
+    """Render the complete report."""
+    parts = [_render_accepted(dry_run, lang)] if dry_run.accepted else [_render_rejected(dry_run, lang)]
     return f'<div class="hasim-trial" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
-def _render_rejected(trial: DryRun, lang: str) -> str:
-    """Why the configuration would be refused, and the lines that cause it."""
+def _render_rejected(dry_run: DryRun, lang: str) -> str:
+    """Render the error and the lines that caused it."""
     rows = [
-        f"<div>{escape(translate('panel.configure.line', lang, number=number))}: <code>{escape(text.strip())}</code></div>"
-        for number, text in find_error_lines(trial)
+        f"<div>{escape(translate('panel.configure.line', lang, number=number))}: "
+        f"<code>{escape(text.strip())}</code></div>"
+        for number, text in find_error_lines(dry_run)
     ]
     head = escape(translate("panel.configure.refused", lang))
     alert = f'<div role="alert" style="{ALERT_STYLE}">{head}{"".join(rows)}</div>'
     changes = (
-        _render_section("changes", render_diff(diff_lines(trial.before, trial.text)), lang)
-        if trial.path.endswith(".crm")
+        _render_section("changes", render_diff(diff_lines(dry_run.before, dry_run.text)), lang)
+        if dry_run.path.endswith(".crm")
         else ""
     )
-    return alert + _render_output("said", trial.output, lang) + changes
+    return alert + _render_output("said", dry_run.output, lang) + changes
 
 
-def _render_accepted(trial: DryRun, lang: str) -> str:
-    """What would change in the configuration, and the effects."""
-    changes = render_diff(diff_lines(trial.before, trial.after)) or escape(translate("panel.configure.same", lang))
+def _render_accepted(dry_run: DryRun, lang: str) -> str:
+    """Render the diff and its effects."""
+    changes = render_diff(diff_lines(dry_run.before, dry_run.after)) or escape(translate("panel.configure.same", lang))
     return "".join(
         [
             _render_section("changes", changes, lang),
-            _render_section("fates", _render_impacts(trial.impacts, lang), lang) if trial.impacts else "",
-            _render_output("transition", trial.transition, lang),
-            _render_output("verdict", trial.verify_output or translate("panel.configure.sound", lang), lang),
-            _render_output("said", trial.output, lang),
+            _render_section("fates", _render_impacts(dry_run.impacts, lang), lang) if dry_run.impacts else "",
+            _render_output("transition", dry_run.transition, lang),
+            _render_output("verdict", dry_run.verify_output or translate("panel.configure.sound", lang), lang),
+            _render_output("said", dry_run.output, lang),
         ]
     )
 
 
-def _render_impacts(found: tuple[ResourceImpact, ...], lang: str) -> str:
-    """A table: where each resource runs before and after, the actions on it, and their reasons."""
+def _render_impacts(impacts: tuple[ResourceImpact, ...], lang: str) -> str:
+    """Render a table of each resource's placement before and after, and the actions on it."""
     names = [translate(f"panel.configure.{name}", lang) for name in ("resource", "now", "then", "what")]
-    rows, styles = zip(*(_format_impact(impact, lang) for impact in found), strict=True)
+    rows, styles = zip(*(_format_impact(impact, lang) for impact in impacts), strict=True)
     return render_table(names, rows, cell_style=CELL, row_attributes=[{"style": style} for style in styles])
 
 

@@ -1,4 +1,4 @@
-"""The answer to "why?", shown above the cluster picture: the cause, the evidence and the remedies."""
+"""The card above the diagram that explains the state of a resource or node."""
 
 from __future__ import annotations
 
@@ -55,17 +55,20 @@ class ExplanationCard(ObservingView):
         update_traits(self.widget.layout, display=None if name else "none")
 
 
-def render_explanation(found: Explanation, lang: str, tools: str = CRM) -> str:
-    """The answer as HTML, the cause first; commands are those of crm or pcs."""
-    parts = [f'<p class="hasim-cause">{escape(found.cause)}</p>', *(f"<p>{escape(each)}</p>" for each in found.notes)]
-    if found.evidence:
-        lines = "".join(f"<li><code>{escape(each)}</code></li>" for each in found.evidence)
+def render_explanation(explanation: Explanation, lang: str, tools: str = CRM) -> str:
+    """Render the cause, evidence and remedies as HTML, with commands in the syntax of `tools`."""
+    parts = [
+        f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
+        *(f"<p>{escape(item)}</p>" for item in explanation.notes),
+    ]
+    if explanation.evidence:
+        lines = "".join(f"<li><code>{escape(item)}</code></li>" for item in explanation.evidence)
         parts.append(f"<b>{escape(translate('answer.evidence', lang))}</b><ul>{lines}</ul>")
-    if found.remedies:
+    if explanation.remedies:
         lines = "".join(
-            f"<li>{escape(each.describe(lang))}{''.join(f'<code>{escape(line)}</code>' for line in typed)}</li>"
-            for each in found.remedies
-            for typed in [each.pcs if tools == PCS else each.commands]
+            f"<li>{escape(item.describe(lang))}{''.join(f'<code>{escape(line)}</code>' for line in commands)}</li>"
+            for item in explanation.remedies
+            for commands in [item.pcs if tools == PCS else item.commands]
         )
         parts.append(f"<b>{escape(translate('answer.remedies', lang))}</b><ul>{lines}</ul>")
     return f'<div role="status" lang="{lang}">{"".join(parts)}</div>'

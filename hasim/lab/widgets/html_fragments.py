@@ -1,4 +1,4 @@
-"""The texts of a Board as HTML: the log of the last step, a lecture's note, and the output of crm_mon."""
+"""Small HTML fragments: the step log, lecture notes, alerts, crm_mon output and download links."""
 
 from base64 import b64encode
 from collections.abc import Mapping
@@ -11,7 +11,7 @@ from hasim.session.sandbox import Sandbox
 from hasim.views.palette import LIGHT
 
 PRE_ATTRIBUTES = (
-    'tabindex="0" style="'  # it may scroll: then it has to be reached by keyboard
+    'tabindex="0" style="'  # A scrollable element must be reachable by keyboard.
     f"background:var(--jp-layout-color2,{LIGHT.surface});color:var(--jp-ui-font-color1,{LIGHT.text});"
     f"border-radius:4px;"
     f"border:1px solid var(--jp-border-color2,{LIGHT.divider});margin:4px 0;padding:6px 10px;"
@@ -25,18 +25,18 @@ LOG_ALERT_STYLE = (
 
 
 def render_lecture_note(note: Mapping[str, str]) -> str:
-    """The note of a lecture's scene, with a paragraph for each language."""
+    """Render a note with one paragraph per language."""
     texts = "".join(f'<p lang="{lang}">{escape(text)}</p>' for lang, text in note.items())
     return f'<div class="hasim-note" role="status">{texts}</div>' if note else ""
 
 
 def render_alert(text: str) -> str:
-    """An error message, which screen readers read out."""
+    """Render an error message that screen readers announce."""
     return f'<div role="alert" style="{LOG_ALERT_STYLE}">{escape(text)}</div>'
 
 
 def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
-    """The commands of the last step, their output (unless it is hidden) and an error; "" before the first step."""
+    """Render the commands of a step, their output unless it is hidden, and any error."""
     error = render_alert(outcome.error) if outcome.error else ""
     printed = "" if hidden else outcome.printed.rstrip("\n")
     text = escape("\n".join(part for part in (*outcome.lines, printed) if part))
@@ -44,13 +44,13 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
 
 
 def render_crm_mon(session: Session, lang: str) -> str:
-    """The output of crm_mon on the first node that has a view of the cluster; the session is not changed."""
+    """Render crm_mon's output on the first cluster member, without changing the session."""
     node = next((name for name in session.nodes if session.view(name) is not None), None)
     if node is None:
         return f"<div>{escape(translate('board.no_screen', lang))}</div>"
-    looked = Sandbox(session.world).run(node, "crm_mon -Afr1")
+    step = Sandbox(session.world).run(node, "crm_mon -Afr1")
     title = escape(translate("board.screen", lang, node=node))
-    return f'<div>{title}</div><pre class="hasim-screen" {PRE_ATTRIBUTES}>{escape(looked.stdout)}</pre>'
+    return f'<div>{title}</div><pre class="hasim-screen" {PRE_ATTRIBUTES}>{escape(step.stdout)}</pre>'
 
 
 LINK_STYLE = (
@@ -60,8 +60,8 @@ LINK_STYLE = (
 )
 
 
-def render_download_link(text: str, name: str, kind: str, label: str, mark: str) -> str:
-    """A link that looks like a button; `kind` is the media type, `mark` the last part of its CSS class."""
+def render_download_link(text: str, name: str, mime_type: str, label: str, css_suffix: str) -> str:
+    """Render a button-like link that contains the file as a data URI."""
     data = b64encode(text.encode()).decode()
-    target = f'href="data:{kind};charset=utf-8;base64,{data}" download="{escape(name)}"'
-    return f'<a class="hasim-{mark}" {target} style="{LINK_STYLE}">{escape(label)}</a>'
+    target = f'href="data:{mime_type};charset=utf-8;base64,{data}" download="{escape(name)}"'
+    return f'<a class="hasim-{css_suffix}" {target} style="{LINK_STYLE}">{escape(label)}</a>'

@@ -1,4 +1,4 @@
-"""An invisible widget that reports clicks and keys on the Board's pictures."""
+"""An invisible widget that reports clicks on the diagram, key presses and the Board's visibility."""
 
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -15,10 +15,7 @@ STYLE = load_css("board")
 
 
 class InputListener(anywidget.AnyWidget):
-    """Listens to the pictures that are marked with the name of one Board. Its script needs no network.
-
-    `visible` is whether the Board is on the screen or near it, as last reported by the page.
-    """
+    """Listens to the page elements of the Board named `board`. `visible` is whether it is on or near the screen."""
 
     _esm = SCRIPT
     _css = STYLE
@@ -27,20 +24,22 @@ class InputListener(anywidget.AnyWidget):
     large = traitlets.Bool(False).tag(sync=True)
     visible = traitlets.Bool(True).tag(sync=True)
 
-    def __init__(self, board: str, keys: Sequence[str], told: Callable[[dict[str, str]], None]) -> None:
-        """`told` is called with {"selection": ...}, {"selection": ..., "item": ...} or {"key": ...}."""
+    def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:
+        """`on_input` receives {"selection": ...}, {"selection": ..., "item": ...} or {"key": ...}."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = "0px"
-        self.on_msg(lambda _, content, __: self._handle_message(told, content))
+        self.on_msg(lambda _, content, __: self._handle_message(on_input, content))
 
-    def _handle_message(self, told: Callable[[dict[str, str]], None], content: Any) -> None:
-        told({str(name): str(value) for name, value in dict(content).items()})
+    def _handle_message(self, on_input: Callable[[dict[str, str]], None], content: Any) -> None:
+        on_input({str(name): str(value) for name, value in dict(content).items()})
         self.send({"done": True})
 
-    def scroll_to(self, part: str, *, beside: bool = False) -> None:
-        """Scroll to a part of the Board, a CSS selector; with `beside`, only if the Board stands beside the text."""
-        self.send({"reveal": part, "docked_only": beside})
+    def scroll_to(self, selector: str, *, docked_only: bool = False) -> None:
+        """Scroll to a CSS selector within the Board. With `docked_only`, only if the Board is docked."""
+        self.send({"reveal": selector, "docked_only": docked_only})
 
-    def show_menu(self, pick: str, title: str, offers: Sequence[tuple[str, str]], lang: str) -> None:
-        """Open a menu beside the selection `pick`; `offers` are (key, label)."""
-        self.send({"menu": {"selection": pick, "title": title, "items": [list(each) for each in offers], "lang": lang}})
+    def show_menu(self, selection: str, title: str, items: Sequence[tuple[str, str]], lang: str) -> None:
+        """Open a menu of (key, label) items next to a selection."""
+        self.send(
+            {"menu": {"selection": selection, "title": title, "items": [list(item) for item in items], "lang": lang}}
+        )

@@ -1,4 +1,4 @@
-"""The bar for lectures: Back and Next, the position in the script, and the way back to the notebook's text."""
+"""The navigation bar of a lecture."""
 
 from html import escape
 
@@ -10,7 +10,7 @@ from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 
 
 class LectureBar(ObservingView):
-    """Back, and one button that goes on: to the next scene, to the hidden outcome, or back to the script."""
+    """Back, the position, and one forward button: next scene, reveal the result, or return to the script."""
 
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
@@ -27,12 +27,12 @@ class LectureBar(ObservingView):
             "back": self._back, "next": self._next, "reveal": self._reveal, "resume": self._resume,
             "both": self._both, "text": self._text,
         }  # fmt: skip
-        for key, made in parts.items():
-            made.add_class(f"hasim-script-{key}")
+        for key, button in parts.items():
+            button.add_class(f"hasim-script-{key}")
         self._position = widgets.HTML()
         self._position.add_class("hasim-script-where")
-        forth = [self._back, self._next, self._reveal, self._resume, self._position]
-        self.widget = widgets.HBox([*forth, self._both, self._text])
+        navigation = [self._back, self._next, self._reveal, self._resume, self._position]
+        self.widget = widgets.HBox([*navigation, self._both, self._text])
         self.widget.add_class("hasim-script")
 
     def _leave_large_mode(self) -> None:
@@ -42,16 +42,21 @@ class LectureBar(ObservingView):
         """Update the position, and show the buttons that apply."""
         lecture, controller = self._controller.lecture, self._controller
         position, last = lecture.position, len(lecture.scenes)
-        astray = lecture.is_off_script and not controller.hidden
+        off_script = lecture.is_off_script and not controller.hidden
         shown = {
-            self._back: last, self._next: last and not controller.hidden and not astray, self._reveal: controller.hidden,
-            self._resume: astray, self._position: last, self._both: last and controller.large, self._text: controller.large,
+            self._back: last,
+            self._next: last and not controller.hidden and not off_script,
+            self._reveal: controller.hidden,
+            self._resume: off_script,
+            self._position: last,
+            self._both: last and controller.large,
+            self._text: controller.large,
             self.widget: last or controller.hidden or controller.large,
-        }  # fmt: skip
-        for made, wanted in shown.items():
-            update_traits(made.layout, display=None if wanted else "none")
-        update_traits(self._back, disabled=not position and not astray)
+        }
+        for control, visible in shown.items():
+            update_traits(control.layout, display=None if visible else "none")
+        update_traits(self._back, disabled=not position and not off_script)
         update_traits(self._next, disabled=position == last)
         where = translate("teach.where", controller.lang, position=position, last=last)
-        lost = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if astray else ""
-        update_traits(self._position, value=lost + escape(where))
+        warning = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if off_script else ""
+        update_traits(self._position, value=warning + escape(where))

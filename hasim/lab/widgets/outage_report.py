@@ -13,58 +13,60 @@ from hasim.i18n import translate
 from hasim.lab.model.background_search import BackgroundSearch
 
 
-def render_search_status(hunt: BackgroundSearch, lang: str, *more: str) -> str:
-    """How far the search is; numbers that still change are not read aloud."""
-    parts = (_describe_progress(hunt, lang), _describe_all_clear(hunt, lang), *more)
-    role = "" if hunt.is_running else ' role="status"'
-    return f'<div lang="{lang}"{role}>{"".join(f"<p>{escape(each)}</p>" for each in parts if each)}</div>'
+def render_search_status(search: BackgroundSearch, lang: str, *more: str) -> str:
+    """Render the progress. Screen readers announce it only when the search is not running."""
+    parts = (_describe_progress(search, lang), _describe_all_clear(search, lang), *more)
+    role = "" if search.is_running else ' role="status"'
+    return f'<div lang="{lang}"{role}>{"".join(f"<p>{escape(part)}</p>" for part in parts if part)}</div>'
 
 
-def _describe_progress(hunt: BackgroundSearch, lang: str) -> str:
-    check = hunt.analysis
-    if check is None:
+def _describe_progress(background: BackgroundSearch, lang: str) -> str:
+    analysis = background.analysis
+    if analysis is None:
         return translate("weak.begins", lang)
-    if not check.services:
+    if not analysis.services:
         return translate("weak.idle", lang)
-    search = check.trace_search
-    if hunt.is_finished:
-        return translate("weak.ended", lang, count=check.max_depth)
+    search = analysis.trace_search
+    if background.is_finished:
+        return translate("weak.ended", lang, count=analysis.max_depth)
     if not search.injection_count:
-        key = "weak.faults" if hunt.is_running else "weak.stopped.faults"
-        return translate(key, lang, done=len(check.failover_table), count=check.fault_count)
+        key = "weak.faults" if background.is_running else "weak.stopped.faults"
+        return translate(key, lang, done=len(analysis.failover_table), count=analysis.fault_count)
     return translate(
-        "weak.series" if hunt.is_running else "weak.stopped.series",
+        "weak.series" if background.is_running else "weak.stopped.series",
         lang,
         length=search.depth,
         count=search.injection_count,
     )
 
 
-def _describe_all_clear(hunt: BackgroundSearch, lang: str) -> str:
-    """That no single fault does any harm, once all have been tried."""
-    check = hunt.analysis
-    if check is None or not check.services or not (check.trace_search.injection_count or hunt.is_finished):
+def _describe_all_clear(search: BackgroundSearch, lang: str) -> str:
+    """Return the message that no single fault causes an outage, once all have been tried."""
+    analysis = search.analysis
+    if analysis is None or not analysis.services or not (analysis.trace_search.injection_count or search.is_finished):
         return ""
-    return "" if any(each.finding.is_single_fault for each in hunt.findings) else translate("check.safe", lang)
+    return (
+        "" if any(explained.finding.is_single_fault for explained in search.findings) else translate("check.safe", lang)
+    )
 
 
-def render_finding(told: ExplainedFinding, lang: str) -> str:
-    """What happens and what it ends in, the cause, and what would have prevented it."""
-    parts = [f'<p class="hasim-outages-summary">{escape(describe_finding(told.finding, lang))}</p>']
-    if told.cause:
-        parts.append(f"<p>{escape(told.cause)}</p>")
-    if told.prevention:
-        parts.append(f"<p>{escape(translate('check.prevent', lang, words=told.prevention))}</p>")
-    if told.finding.similar:
-        parts.append(f"<p>{escape(translate('check.like', lang, count=len(told.finding.similar)))}</p>")
+def render_finding(explained: ExplainedFinding, lang: str) -> str:
+    """Render a finding with its cause and prevention."""
+    parts = [f'<p class="hasim-outages-summary">{escape(describe_finding(explained.finding, lang))}</p>']
+    if explained.cause:
+        parts.append(f"<p>{escape(explained.cause)}</p>")
+    if explained.prevention:
+        parts.append(f"<p>{escape(translate('check.prevent', lang, words=explained.prevention))}</p>")
+    if explained.finding.similar:
+        parts.append(f"<p>{escape(translate('check.like', lang, count=len(explained.finding.similar)))}</p>")
     return f'<div lang="{lang}">{"".join(parts)}</div>'
 
 
 def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
-    """The failover table; what no user notices stands in one line below it."""
-    known = group_rows(rows)
-    quiet = [describe_faults(each, lang) for each in known if each.rows[0].is_harmless]
-    harmful = [group for group in known if not group.rows[0].is_harmless]
+    """Render the failover table, with the harmless faults in one line below it."""
+    lines = group_rows(rows)
+    quiet = [describe_faults(line, lang) for line in lines if line.rows[0].is_harmless]
+    harmful = [group for group in lines if not group.rows[0].is_harmless]
     table = render_table(
         [translate(f"weak.table.{key}", lang) for key in ("fault", "end")],
         [(describe_faults(group, lang), describe_outcomes(group.outcomes, lang, named=False)) for group in harmful],

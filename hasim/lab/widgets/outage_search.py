@@ -1,4 +1,4 @@
-"""The button "Find what takes it down": it searches a copy of the Board's cluster, and plays what was found."""
+"""The toolbar button that searches for outages, and the replay of a finding on a temporary branch."""
 
 from __future__ import annotations
 
@@ -18,18 +18,15 @@ if TYPE_CHECKING:
 
 
 class OutageSearchControl(ObservingView):
-    """`create_button` stands among the Board's buttons, `widget` is the place for the box with what was found.
-
-    A finding that is played happens in a branch of its own; `back` returns to where the Board was.
-    """
+    """Starts and stops the search. `button` belongs in the toolbar and `widget` holds the results."""
 
     def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
         self.search: BackgroundSearch | None = None
         self.replay_branch = ""
-        """The branch in which a finding is looked at, "" for none."""
+        """The branch on which a finding is being replayed, or ""."""
         self.enabled = True
-        """Whether there is a button, and a key."""
+        """Whether the button and its shortcut are available."""
         self._home = ""
         self._box: SearchResultsBox | None = None
         self.button = create_button(translate("weak.find", controller.lang), self.toggle, icon="search")
@@ -39,19 +36,19 @@ class OutageSearchControl(ObservingView):
         self.widget.add_class("hasim-outages")
 
     def disable(self) -> None:
-        """Take the button away, as where finding it is the exercise."""
+        """Remove the button, for exercises in which the learner must find the outage."""
         self.enabled = False
         self.refresh()
 
     def toggle(self) -> None:
-        """Search the cluster as it is at this moment, or stop the search that runs."""
+        """Start a search from the current state, or stop the running one."""
         if self.search is not None and self.search.is_running:
             self.search.stop()
         elif self.enabled and not self._controller.hidden:
             self.start()
 
     def start(self) -> None:
-        """Begin anew; what was found before is forgotten."""
+        """Discard earlier findings and start a search."""
         from hasim.lab.model.background_search import BackgroundSearch
         from hasim.lab.widgets.search_results import SearchResultsBox
 
@@ -63,7 +60,7 @@ class OutageSearchControl(ObservingView):
         self.search.resume()
 
     def close(self) -> None:
-        """End the search and remove the box; a finding that is looked at is left first."""
+        """Leave any replay, stop the search and remove the results."""
         if self.replay_branch == self._controller.branches.name:
             self.leave_replay()
         if self.search is not None:
@@ -76,7 +73,7 @@ class OutageSearchControl(ObservingView):
         self.refresh()
 
     def _on_progress(self) -> None:
-        """The search has tried something, or rests."""
+        """Update the button and the results after the search advanced or paused."""
         busy = self.search is not None and self.search.is_running
         update_traits(self.button, description=translate("weak.stop" if busy else "weak.find", self._controller.lang))
         update_traits(self.button, icon="stop" if busy else "search")
@@ -84,7 +81,7 @@ class OutageSearchControl(ObservingView):
             self._box.show_progress()
 
     def refresh(self) -> None:
-        """Follow the Board; while the outcome of a step is hidden, nothing here may tell it."""
+        """Update the widgets, concealing the findings while results are hidden."""
         update_traits(self.widget.layout, display="none" if self._box is None or self._controller.hidden else None)
         update_traits(self.button, disabled=self._controller.hidden)
         update_traits(self.button.layout, display=None if self.enabled else "none")
@@ -93,21 +90,19 @@ class OutageSearchControl(ObservingView):
         if self._box is not None:
             self._box.refresh()
 
-    # -- looking at a finding ---------------------------------------------------------------------------------------
-
-    def replay(self, finding: OutageFinding, words: str) -> None:
-        """Let it happen on the Board, in a branch from the moment that was searched; `words` are for the log."""
+    def replay(self, finding: OutageFinding, note: str) -> None:
+        """Replay a finding on a new branch from the state that was searched."""
         if self.search is None:
             return
         branches = self._controller.branches
         names = (translate("weak.branch", self._controller.lang, number=number) for number in count(1))
-        name = next(each for each in names if each not in branches.names)
+        name = next(item for item in names if item not in branches.names)
         self._home = branches.name
-        inputs = [each for event in finding.trace.inputs for each in event]
-        self._controller.replay_on_branch(name, self.search.session.fork(name), inputs, words)
+        inputs = [item for event in finding.trace.inputs for item in event]
+        self._controller.replay_on_branch(name, self.search.session.fork(name), inputs, note)
         self.replay_branch = name
         self.refresh()
 
     def leave_replay(self) -> None:
-        """Return to where the Board was before, and forget the branch."""
+        """Delete the replay branch and return to the previous one."""
         self._controller.discard_branch(self.replay_branch, self._home)

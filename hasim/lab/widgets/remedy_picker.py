@@ -1,4 +1,4 @@
-"""Shows what it would take to run a resource on a node, and carries that out, on this branch or a new one."""
+"""Lists the changes that would make a resource run on a node, and applies the selected one."""
 
 from collections.abc import Sequence
 from html import escape
@@ -23,7 +23,7 @@ CHOSEN, OTHER = LIGHT.accent, LIGHT.muted
 
 
 class RemedyPicker:
-    """A node to select, the offers for it, the selected offer, and two buttons that carry it out."""
+    """A node selector, the remedies for that node, and buttons to apply one here or on a new branch."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -34,8 +34,8 @@ class RemedyPicker:
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._do = create_button(translate("ways.do", lang), self.apply, icon="check")
         self._try = create_button(translate("ways.try", lang), self.apply_on_branch, icon="code-fork")
-        for each, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "do"), (self._try, "try")):
-            each.add_class(f"hasim-remedies-{kind}")
+        for control, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "do"), (self._try, "try")):
+            control.add_class(f"hasim-remedies-{kind}")
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
@@ -44,7 +44,7 @@ class RemedyPicker:
         self.widget = widgets.VBox([asked, self._page, self._acts])
 
     def set_resource(self, resource: str | None) -> None:
-        """Set the resource that is asked about; the selected node stays."""
+        """Set the resource, keeping the selected node."""
         self._resource = resource
         nothing = (translate("ways.nowhere", self._lang), "")
         self._following = True
@@ -55,7 +55,7 @@ class RemedyPicker:
         self._search()
 
     def _search(self) -> None:
-        """Compute the offers, if a node is selected."""
+        """Search for remedies if a node is selected."""
         if self._following:
             return
         session = self._controller.session
@@ -64,10 +64,10 @@ class RemedyPicker:
         if cib is not None and self._resource and self._node.value:
             now, where = int(session.timestamp()), get_timezone(session.world.timezone)
             self._found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
-        offers = self._found.remedies if self._found is not None else ()
+        remedies = self._found.remedies if self._found is not None else ()
         self._following = True
         try:
-            set_options(self._offer, tuple((str(number), number) for number in range(1, len(offers) + 1)))
+            set_options(self._offer, tuple((str(number), number) for number in range(1, len(remedies) + 1)))
         finally:
             self._following = False
         self._show()
@@ -81,60 +81,64 @@ class RemedyPicker:
         update_traits(self._page, value=page)
 
     def _get_selected(self) -> Remedy | None:
-        found, number = self._found, self._offer.value
-        return found.remedies[number - 1] if found is not None and number and number <= len(found.remedies) else None
+        result, number = self._found, self._offer.value
+        return result.remedies[number - 1] if result is not None and number and number <= len(result.remedies) else None
 
     def apply(self) -> None:
-        """Make the changes of the selected offer, one after the other; one Undo takes all of them back."""
-        offer = self._get_selected()
-        if offer is not None:
-            self._controller.run_actions(lambda: _combine_changes(self._controller, offer.changes))
+        """Apply the selected remedy as one undoable step."""
+        remedy = self._get_selected()
+        if remedy is not None:
+            self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
 
     def apply_on_branch(self) -> None:
-        """Make the changes of the selected offer on a new branch; the present one stays as it is."""
+        """Apply the selected remedy on a new branch."""
         if self._get_selected() is not None and self._found is not None:
-            offer = self._get_selected()
+            remedy = self._get_selected()
             self._controller.fork_branch(self._choose_branch_name(self._found))
-            if offer is not None and not self._controller.outcome.error:
-                self._controller.run_actions(lambda: _combine_changes(self._controller, offer.changes))
+            if remedy is not None and not self._controller.outcome.error:
+                self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
 
-    def _choose_branch_name(self, found: RemedySearchResult) -> str:
-        name = translate("ways.branch", self._lang, resource=found.resource, node=found.node)
+    def _choose_branch_name(self, result: RemedySearchResult) -> str:
+        name = translate("ways.branch", self._lang, resource=result.resource, node=result.node)
         taken = self._controller.branches.names
-        return next(each for each in chain((name,), (f"{name} {number}" for number in count(2))) if each not in taken)
+        return next(
+            candidate
+            for candidate in chain((name,), (f"{name} {number}" for number in count(2)))
+            if candidate not in taken
+        )
 
 
 def _combine_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> UserAction:
-    """The changes as one deed; the cluster settles between them."""
-    deeds: list[UserAction] = []
-    for each in changes:
+    """Combine changes into one action that lets the cluster settle between them."""
+    actions: list[UserAction] = []
+    for change in changes:
         settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
-        deeds += [_create_action(controller, each), settle]
-    *first, last = deeds[:-1]
+        actions += [_create_action(controller, change), settle]
+    *first, last = actions[:-1]
     return UserAction(last.data, last.note, tuple(first))
 
 
 def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:
-    """The command of a change, typed on its node; if that machine is off, it is switched on instead."""
+    """Return the action that runs a change on its node, or that powers the node on if it is off."""
     if change.node and controller.session.world.machines[change.node].power == "off":
         return create_power_action(change.node, True, controller.lang)
     return create_run_action(change.node or require_admin_node(controller.session.world, controller.lang), change.crm)
 
 
-def render_remedies(found: RemedySearchResult, chosen: int | None, lang: str) -> str:
-    """The offers, with the selected one marked, and further remarks, as HTML."""
-    parts = [_render_remedy(offer, number, number == chosen, lang) for number, offer in enumerate(found.remedies, 1)]
-    parts += [f"<div>{escape(text)}</div>" for text in found.format_notes(lang)]
+def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str) -> str:
+    """Render the remedies, marking the selected one."""
+    parts = [_render_remedy(remedy, number, number == chosen, lang) for number, remedy in enumerate(result.remedies, 1)]
+    parts += [f"<div>{escape(text)}</div>" for text in result.format_notes(lang)]
     return f'<div class="hasim-remedies" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
-def _render_remedy(offer: Remedy, number: int, chosen: bool, lang: str) -> str:
+def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str) -> str:
     rows = "".join(
-        f'<li>{escape(each.describe(lang))}<div style="{MONO}">{escape(each.crm)}</div>'
-        f'<div style="{MONO};color:{LIGHT.muted}">{escape(each.low)}</div></li>'
-        for each in offer.changes
+        f'<li>{escape(item.describe(lang))}<div style="{MONO}">{escape(item.crm)}</div>'
+        f'<div style="{MONO};color:{LIGHT.muted}">{escape(item.low)}</div></li>'
+        for item in remedy.changes
     )
-    moved = [each.describe(lang) for each in offer.effects] or [translate("effect.none", lang)]
+    moved = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
     besides = escape(translate("ways.besides", lang, effects=format_list(moved, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)

@@ -19,7 +19,7 @@ from hasim.lab.widgets.outage_report import render_failover_table, render_findin
 from hasim.linux.time_formats import to_local_time
 
 REFRESH_INTERVAL: Final = 0.3
-"""Seconds between two changes of the numbers."""
+"""The minimum number of seconds between progress updates."""
 
 
 class SearchActions(Protocol):
@@ -27,7 +27,7 @@ class SearchActions(Protocol):
 
     replay_branch: str
 
-    def replay(self, finding: OutageFinding, words: str) -> None: ...
+    def replay(self, finding: OutageFinding, note: str) -> None: ...
     def leave_replay(self) -> None: ...
     def close(self) -> None: ...
 
@@ -35,25 +35,25 @@ class SearchActions(Protocol):
 class _FindingRow:
     """A finding, and the button that plays it."""
 
-    def __init__(self, box: SearchResultsBox, told: ExplainedFinding) -> None:
-        self._box, self._told = box, told
+    def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
+        self._box, self._told = box, explained
         self._text = widgets.HTML()
         play = box.create_button("play", lambda: box.play(self._told), "play")
         self.widget = widgets.HBox([self._text, play])
         self.widget.add_class("hasim-outages-finding")
 
-    def show(self, told: ExplainedFinding) -> None:
-        """Show what is known of it by now."""
-        self._told = told
-        update_traits(self._text, value=render_finding(told, self._box.lang))
+    def show(self, explained: ExplainedFinding) -> None:
+        """Update the text of the finding."""
+        self._told = explained
+        update_traits(self._text, value=render_finding(explained, self._box.lang))
 
 
 class SearchResultsBox:
-    """Follows a search. While a finding is looked at, only that finding and the way back are shown."""
+    """Shows a search. During a replay, it shows only that finding and the Back button."""
 
-    def __init__(self, controller: BoardController, finder: SearchActions, hunt: BackgroundSearch) -> None:
+    def __init__(self, controller: BoardController, control: SearchActions, search: BackgroundSearch) -> None:
         self._controller, self.lang = controller, controller.lang
-        self._control, self._search = finder, hunt
+        self._control, self._search = control, search
         self._rows: dict[object, _FindingRow] = {}
         self._last = time.monotonic()
         self._in_view = False
@@ -64,7 +64,7 @@ class SearchResultsBox:
         self._table.layout = widgets.Layout(width="auto", margin="2px")
         self._table.add_class("hasim-outages-table")
         self._table.observe(lambda _: self.refresh(), "value")
-        close = create_button(translate("why.close", self.lang), finder.close, icon="times")
+        close = create_button(translate("why.close", self.lang), control.close, icon="times")
         self._found = widgets.VBox()
         self._found.add_class("hasim-outages-results")
         buttons = widgets.HBox([self._stop, self._table, close])
@@ -73,19 +73,19 @@ class SearchResultsBox:
         self._visit = widgets.VBox([self._seen, self._back])
         self.widget = widgets.VBox([self._visit, self._all])
 
-    def create_button(self, key: str, press: Callable[[], None], icon: str) -> widgets.Button:
-        """A button of the box."""
-        made = create_button(translate(f"weak.{key}", self.lang), press, icon=icon)
-        made.add_class(f"hasim-outages-{key}")
-        return made
+    def create_button(self, key: str, on_click: Callable[[], None], icon: str) -> widgets.Button:
+        """Create a button with a translated label."""
+        button = create_button(translate(f"weak.{key}", self.lang), on_click, icon=icon)
+        button.add_class(f"hasim-outages-{key}")
+        return button
 
     def _toggle(self) -> None:
         (self._search.stop if self._search.is_running else self._search.resume)()
 
-    def play(self, told: ExplainedFinding) -> None:
-        """Let a finding happen on the Board."""
-        update_traits(self._seen, value=render_finding(told, self.lang))
-        self._control.replay(told.finding, describe_finding(told.finding, self.lang))
+    def play(self, explained: ExplainedFinding) -> None:
+        """Replay a finding on the Board."""
+        update_traits(self._seen, value=render_finding(explained, self.lang))
+        self._control.replay(explained.finding, describe_finding(explained.finding, self.lang))
         self._back.focus()
 
     def _return(self) -> None:
@@ -93,45 +93,47 @@ class SearchResultsBox:
         self._stop.focus()
 
     def show_progress(self) -> None:
-        """Show how the search goes on; while it runs, the page is told now and then only."""
+        """Refresh, at most every `REFRESH_INTERVAL` seconds while the search runs."""
         if self._search.is_running and time.monotonic() - self._last < REFRESH_INTERVAL:
             return
-        if not self._in_view:  # by now the page has the box: the focus brings it into view, and the keyboard to it
+        if not self._in_view:  # The page has rendered the box by now, so focusing scrolls to it.
             self._in_view = True
             self._stop.focus()
         self.refresh()
 
     def refresh(self) -> None:
-        """Show what is new."""
+        """Update the status, the findings and the failover table."""
         self._last = time.monotonic()
-        visiting = bool(self._control.replay_branch)
-        update_traits(self._visit.layout, display=None if visiting else "none")
-        update_traits(self._all.layout, display="none" if visiting else None)
+        replaying = bool(self._control.replay_branch)
+        update_traits(self._visit.layout, display=None if replaying else "none")
+        update_traits(self._all.layout, display="none" if replaying else None)
         self._show_state()
         self._show_findings()
-        check = self._search.analysis
-        rows = check.failover_table if self._table.value and check is not None else ()
+        analysis = self._search.analysis
+        rows = analysis.failover_table if self._table.value and analysis is not None else ()
         update_traits(self._effects, value=render_failover_table(rows, self.lang) if rows else "")
         update_traits(self._found.layout, display="none" if rows else None)
 
     def _show_state(self) -> None:
-        hunt, controller = self._search, self._controller
-        error = translate("board.error", self.lang, error=hunt.error) if hunt.error else ""
+        search, controller = self._search, self._controller
+        error = translate("board.error", self.lang, error=search.error) if search.error else ""
         earlier = ""
-        if not self._control.replay_branch and controller.session.world is not hunt.initial_world:
-            clock = f"{to_local_time(hunt.initial_world.now, hunt.initial_world.timezone):%H:%M:%S}"
+        if not self._control.replay_branch and controller.session.world is not search.initial_world:
+            clock = f"{to_local_time(search.initial_world.now, search.initial_world.timezone):%H:%M:%S}"
             earlier = translate("weak.earlier", self.lang, clock=clock)
-        update_traits(self._state, value=render_search_status(hunt, self.lang, error, earlier))
-        key, icon = ("stop", "stop") if hunt.is_running else ("go_on", "search")
-        update_traits(self._stop, description=translate(f"weak.{key}", self.lang), icon=icon, disabled=hunt.is_finished)
+        update_traits(self._state, value=render_search_status(search, self.lang, error, earlier))
+        key, icon = ("stop", "stop") if search.is_running else ("go_on", "search")
+        update_traits(
+            self._stop, description=translate(f"weak.{key}", self.lang), icon=icon, disabled=search.is_finished
+        )
 
     def _show_findings(self) -> None:
-        """Keep the buttons of what was found before, so that the focus stays where it is."""
-        found = {each.finding.trace.events: each for each in self._search.findings}
-        for key in set(self._rows) - set(found):
+        """Update the rows in place, so that the focused button survives."""
+        findings = {item.finding.trace.events: item for item in self._search.findings}
+        for key in set(self._rows) - set(findings):
             dispose(self._rows.pop(key).widget)
-        for key, told in found.items():
+        for key, explained in findings.items():
             if key not in self._rows:
-                self._rows[key] = _FindingRow(self, told)
-            self._rows[key].show(told)
-        update_traits(self._found, children=tuple(self._rows[key].widget for key in found))
+                self._rows[key] = _FindingRow(self, explained)
+            self._rows[key].show(explained)
+        update_traits(self._found, children=tuple(self._rows[key].widget for key in findings))

@@ -1,4 +1,4 @@
-"""A terminal as a widget: a screen, a prompt, a history, and the messages that typing sends."""
+"""A line-based terminal widget."""
 
 from collections.abc import Callable
 from pathlib import Path

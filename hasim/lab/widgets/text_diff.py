@@ -1,4 +1,4 @@
-"""What has changed between two texts, line by line: as plain values, and as HTML with signs and colours."""
+"""Compute a line diff and render it as HTML."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -29,7 +29,7 @@ class DiffLine:
 
 
 def diff_lines(before: str, after: str) -> list[DiffLine]:
-    """All lines of both texts. A line that was changed is a removed and an added one, with what differs marked."""
+    """Return all lines of both texts. A changed line appears as removed and added, with the changes marked."""
     old, new = before.splitlines(), after.splitlines()
     lines: list[DiffLine] = []
     for kind, a, b, c, d in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
@@ -43,14 +43,16 @@ def diff_lines(before: str, after: str) -> list[DiffLine]:
 
 
 def _diff_line(old: str, new: str) -> list[DiffLine]:
-    steps = [each for each in SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if each[0] != "equal"]
-    gone = tuple((a, b) for _, a, b, _, _ in steps if b > a)
-    come = tuple((c, d) for _, _, _, c, d in steps if d > c)
-    return [DiffLine("-", old, gone), DiffLine("+", new, come)]
+    opcodes = [
+        opcode for opcode in SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if opcode[0] != "equal"
+    ]
+    removed = tuple((a, b) for _, a, b, _, _ in opcodes if b > a)
+    added = tuple((c, d) for _, _, _, c, d in opcodes if d > c)
+    return [DiffLine("-", old, removed), DiffLine("+", new, added)]
 
 
 def render_diff(lines: list[DiffLine]) -> str:
-    """The changes with `CONTEXT` lines around each, as HTML; dots mark what is left out. "" if there are no changes."""
+    """Render the changes with `CONTEXT` lines around each, or "" if there are none."""
     near = {
         index + step for index, line in enumerate(lines) if line.sign != " " for step in range(-CONTEXT, CONTEXT + 1)
     }
@@ -61,16 +63,16 @@ def render_diff(lines: list[DiffLine]) -> str:
 
 
 def _render_line(line: DiffLine) -> str:
-    back, ink = COLOURS[line.sign]
-    style = f"background:{back};color:{ink};white-space:pre-wrap;overflow-wrap:anywhere"
+    background, color = COLOURS[line.sign]
+    style = f"background:{background};color:{color};white-space:pre-wrap;overflow-wrap:anywhere"
     return f'<div style="{style}">{line.sign} {"".join(_iter_fragments(line))}</div>'
 
 
 def _iter_fragments(line: DiffLine) -> Iterator[str]:
-    """The text with what is new or gone in bold."""
-    at = 0
+    """Yield the escaped text, with the changed ranges in bold."""
+    position = 0
     for begin, end in line.marks:
-        yield escape(line.text[at:begin])
+        yield escape(line.text[position:begin])
         yield f"<b>{escape(line.text[begin:end])}</b>"
-        at = end
-    yield escape(line.text[at:])
+        position = end
+    yield escape(line.text[position:])

@@ -1,8 +1,4 @@
-"""The buttons above the cluster picture: the most used actions, undo, and one that opens all other controls.
-
-They stand above all that grows or shrinks with a step, and Undo stands before what depends on the cluster, so that the
-same place of the screen is the same button every time.
-"""
+"""The toolbar above the diagram. Its buttons keep their positions when the cluster changes."""
 
 from __future__ import annotations
 
@@ -25,10 +21,10 @@ class Toolbar(ObservingView):
     def __init__(self, controller: BoardController, search_button: widgets.Button) -> None:
         super().__init__(controller)
         lang = controller.lang
-        slim = widgets.Layout(width="auto", margin="2px")
+        layout = widgets.Layout(width="auto", margin="2px")
         self._resource = widgets.Dropdown(options=[], layout=widgets.Layout(width="8em", margin="2px"))
         self._resource.observe(lambda _: self._update_buttons(), "value")
-        self._node = widgets.Dropdown(options=list(controller.session.nodes), layout=slim)
+        self._node = widgets.Dropdown(options=list(controller.session.nodes), layout=layout)
         self._kill = create_button(translate("live.kill", lang), self._on_kill, style="danger", icon="bolt")
         self._cleanup = create_button(
             translate("live.cleanup", lang),
@@ -37,14 +33,14 @@ class Toolbar(ObservingView):
         )
         self._move = create_button(translate("live.move", lang), self._on_move, icon="arrow-right")
         self._undo = create_button(translate("board.undo", lang), controller.undo, icon="undo")
-        self._more = widgets.ToggleButton(description=translate("live.more", lang), icon="ellipsis-h", layout=slim)
+        self._more = widgets.ToggleButton(description=translate("live.more", lang), icon="ellipsis-h", layout=layout)
         self._more.observe(lambda event: setattr(controller, "expanded", event["new"]), "value")
         self._observe(controller, "expanded", self.refresh)
-        for made, key in (
+        for control, key in (
             (self._resource, "resource"), (self._kill, "kill"), (self._cleanup, "cleanup"), (self._move, "move"),
             (self._node, "target"), (self._undo, "undo"), (self._more, "more"),
         ):  # fmt: skip
-            made.add_class(f"hasim-act-{key}")
+            control.add_class(f"hasim-act-{key}")
         move = widgets.HBox([self._move, self._node])
         self._verbs = widgets.HBox([self._resource, self._kill, self._cleanup, move])
         self.widget = widgets.HBox([self._undo, self._verbs, self._more, search_button])
@@ -61,9 +57,9 @@ class Toolbar(ObservingView):
 
     def _on_move(self) -> None:
         cib = self._controller.session.cib()
-        whole = find_top_level_id(cib, self._selected) if cib is not None else self._selected
+        resource = find_top_level_id(cib, self._selected) if cib is not None else self._selected
         node = str(self._node.value)
-        self._controller.call_from_widget(self._controller.move, whole, node, self._needs_force(whole, node))
+        self._controller.call_from_widget(self._controller.move, resource, node, self._needs_force(resource, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
         """Return whether stickiness would defeat a plain move, and a forced one (which leaves a ban) would succeed."""
@@ -82,13 +78,13 @@ class Toolbar(ObservingView):
         return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
 
     def _update_buttons(self) -> None:
-        """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""
+        """Adapt the buttons to the selected resource, unless that would reveal a hidden result."""
         if self._controller.hidden:
             return
         session = self._controller.session
         update_traits(self._kill, disabled=find_kill_node(session, self._selected) is None)
-        here = {node for nodes in (session.running().get(self._selected, ()),) for node in nodes}
-        target = next((node for node in session.nodes if node not in here), session.nodes[0])
+        active_nodes = {node for nodes in (session.running().get(self._selected, ()),) for node in nodes}
+        target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
         update_traits(self._node, value=target)
 
     def dispose(self) -> None:

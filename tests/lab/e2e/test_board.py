@@ -74,7 +74,8 @@ LINES = """() => {
   return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
 }"""
 """Whether the film plays, its present frame, and how many lines of its list can be read."""
-PLAYING = f"""() => document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
+PLAYING = f"""() =>
+  document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
   && document.querySelector('.hs-playback li:nth-child(3)')
   && [({LINES})(), document.querySelector('.hs-playback').getBoundingClientRect().height]"""
 """The same with the height of the list, while the animation shows the failed resource."""

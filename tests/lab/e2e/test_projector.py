@@ -23,10 +23,12 @@ CUT_OFF = """async (smallest) => {
     return a.top >= b.top - 1 && a.left >= b.left - 1 && a.bottom <= b.bottom + 1 && a.right <= b.right + 1;
   };
   const look = () => {
-    const picture = all(".hs-node, .hs-resource, .hs-client, .hs-host, .hs-restriction, .hs-inactive-resource, .hs-state, .hs-note");
+    const picture = all(".hs-node, .hs-resource, .hs-client, .hs-host, .hs-restriction, "
+      + ".hs-inactive-resource, .hs-state, .hs-note");
     cut.push(...picture.filter((each) => !within(each, board.querySelector(".hs-view"))));
     cut.push(...all(".hasim-note, .hs-caption, .hs-view, .hasim-script button").filter((each) => !within(each, board)));
-    cut.push(...all(".hs-resource").filter((each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
+    cut.push(...all(".hs-resource").filter(
+      (each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
   };
   look();
   for (const moment of board.querySelectorAll("[data-frame]")) { moment.click(); look(); }

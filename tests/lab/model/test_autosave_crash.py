@@ -147,7 +147,8 @@ RESUME = """
 offer = board.controller.autosave.resumable
 board.view._autosave_bar._resume()
 import json
-print(json.dumps([[step.input.to_json() for step in steps] for steps in (board.session.history, board.session.redo_stack)]))
+stacks = board.session.history, board.session.redo_stack
+print(json.dumps([[step.input.to_json() for step in steps] for steps in stacks]))
 """
 
 
