@@ -63,7 +63,7 @@ class PcsOutput:
     corosync: str = ""
 
 
-def _levelled(text: str) -> str:
+def _normalize(text: str) -> str:
     """Strip help texts, which are hasim's own, and timestamps."""
     text = re.split(r"\n?^Usage: pcs", text, maxsplit=1, flags=re.M)[0]
     text = re.sub(r"<last_update time=.*/>", "<last_update/>", text)
@@ -107,7 +107,7 @@ class RealPcs:
         words = words[1:] if words[0] == "-" else ["-f", str(self.path), *words]
         result = get_or_compute("pcs", words, [self.path.parent], lambda: self._ask(words))
         root = Cib.parse(self.path.read_text(encoding="utf-8"))
-        texts = (_levelled(result[stream].replace(str(self.path), "cib.xml")) for stream in ("stdout", "stderr"))
+        texts = (_normalize(result[stream].replace(str(self.path), "cib.xml")) for stream in ("stdout", "stderr"))
         return PcsOutput(*texts, result["exit"], root.configuration, conf.read_text(encoding="utf-8"))
 
     def _ask(self, words: list[str]) -> Any:
@@ -136,5 +136,5 @@ def run_simulated(files: MemoryFiles, line: str) -> PcsOutput:
     words = words[1:] if words[0] == "-" else ["-f", "/cib.xml", *words]
     status = run_program(context, "pcs", words)
     root = Cib.parse(files.read("/cib.xml"))
-    texts = (_levelled("".join(pieces)) for pieces in (out, err))
+    texts = (_normalize("".join(pieces)) for pieces in (out, err))
     return PcsOutput(*texts, status, root.configuration, files.read("/corosync.conf"))

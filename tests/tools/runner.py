@@ -22,7 +22,7 @@ PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root", "HOSTNAME": socket.gethostname()}
 
 
-def level(text: str) -> str:
+def normalize_output(text: str) -> str:
     """Strip timestamps, and the XML validator and assertion messages of the real programs."""
     text = re.sub(r"(?m)^( *\d+ [< ].*|.*validity error.*| *\d+ |\(log_assertion_as\).*)\n", "", text)
     text = re.sub(r'(Last updated: |last_update time="|last-granted=["\']).*?(?=["\'\n])', r"\1", text)
@@ -32,7 +32,7 @@ def level(text: str) -> str:
 @lru_cache(maxsize=16)  # most commands leave the CIB unchanged
 def document(text: str) -> object:
     try:
-        return parse_xml(level(text))
+        return parse_xml(normalize_output(text))
     except CibError:
         return text
 
@@ -57,4 +57,6 @@ class SimulatedTools:
             cwd=str(self.folder),
         )
         status = run_program(context, name, arguments)
-        return ToolOutcome(status, level("".join(out)), level("".join(err)), document(self.access.text))
+        return ToolOutcome(
+            status, normalize_output("".join(out)), normalize_output("".join(err)), document(self.access.text)
+        )

@@ -19,16 +19,16 @@ def test_the_page_is_up_to_date() -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("name", [each.name for each in list_tools() if each.parser_style is not ParserStyle.SCRIPT])
+@pytest.mark.parametrize("name", [spec.name for spec in list_tools() if spec.parser_style is not ParserStyle.SCRIPT])
 def test_every_option_of_the_real_tool_is_known(name: str) -> None:
     """Every option in the real tool's help is either supported or explicitly unsupported."""
     word = "--help" if name in ("cibadmin", "crm_shadow") else "--help-all"
     done = subprocess.run([require_program(name), word], capture_output=True, text=True, check=False)
     lines = re.findall(r"(?m)^\s+(?:-., )?--([\w-]+)(?=[=\[\s])", done.stdout + done.stderr)
     listed = {word for word in lines if not word.startswith("help-")}
-    own = next(each for each in list_tools() if each.name == name)
+    definition = next(spec for spec in list_tools() if spec.name == name)
     assert len(listed) > 5
-    assert listed - {long for option in own.options for long in option.spellings} - _PROSE == set()
+    assert listed - {long for option in definition.options for long in option.spellings} - _PROSE == set()
 
 
 _PROSE = {"force-"}

@@ -17,7 +17,7 @@ def scene() -> CompletionSource:
 def texts(line: str, scene: CompletionSource) -> list[str]:
     """Return the completions at the position of the broken bar."""
     cursor = line.index("¦")
-    return [each.text for each in complete(line.replace("¦", ""), cursor, scene)[1]]
+    return [completion.text for completion in complete(line.replace("¦", ""), cursor, scene)[1]]
 
 
 @pytest.mark.parametrize(
@@ -44,22 +44,22 @@ def test_candidates(line: str, expected: list[str], scene: CompletionSource) -> 
 
 
 def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: CompletionSource) -> None:
-    for each in list_tools():
+    for spec in list_tools():
         offered = {
-            candidate.text: candidate.help for candidate in complete(f"{each.name} -", len(each.name) + 2, scene)[1]
+            candidate.text: candidate.help for candidate in complete(f"{spec.name} -", len(spec.name) + 2, scene)[1]
         }
-        for option in each.options:
+        for option in spec.options:
             spellings = [f"--{long}" for long in option.spellings] + ([f"-{option.short}"] if option.short else [])
-            assert all((spelling in offered) is option.modelled for spelling in spellings), (each.name, option)
-        assert all(offered.values()), each.name
+            assert all((spelling in offered) is option.modelled for spelling in spellings), (spec.name, option)
+        assert all(offered.values()), spec.name
 
 
 def test_no_two_options_of_a_tool_share_a_spelling() -> None:
-    for each in list_tools():
-        shorts = [option.short for option in each.options if option.short]
-        longs = [long for option in each.options for long in option.spellings]
-        assert len(shorts) == len(set(shorts)), each.name
-        assert len(longs) == len(set(longs)), each.name
+    for spec in list_tools():
+        shorts = [option.short for option in spec.options if option.short]
+        longs = [long for option in spec.options for long in option.spellings]
+        assert len(shorts) == len(set(shorts)), spec.name
+        assert len(longs) == len(set(longs)), spec.name
 
 
 def test_a_node_that_is_off_offers_nothing() -> None:

@@ -60,9 +60,9 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
 @pytest.mark.parametrize("seed", generate_seeds(200))
 def test_commands_make_the_change_in_hasim(seed: int) -> None:
     after = drawn_change(seed)
-    said = translate_change(BASE, after)
+    commands = translate_change(BASE, after)
     for language in OURS:
-        lines = [each.line for each in said[language]]
+        lines = [command.line for command in commands[language]]
         if not any(map(_needs_a_live_cluster, lines)):
             assert is_equivalent_config(played(BASE, lines), after), (language, lines)
 
@@ -74,7 +74,7 @@ def test_commands_make_the_change_in_the_real_tools(language: CommandLanguage, s
     for program in {"crm": ("crm", "cibadmin"), "pcs": ("pcs", "cibadmin"), "low-level": ("cibadmin",)}[language]:
         require_program(program)
     after = drawn_change(seed)
-    lines = [each.line for each in translate_change(BASE, after)[language]]
+    lines = [command.line for command in translate_change(BASE, after)[language]]
     if not any(map(_needs_a_live_cluster, lines)):
         assert is_equivalent_config(really_played(BASE, lines, tmp_path), after), lines
 
@@ -102,17 +102,19 @@ def test_commands_make_the_change_in_the_real_tools(language: CommandLanguage, s
     ],
 )
 def test_runtime_commands_exist_in_every_language(line: str, language: CommandLanguage, said: list[str]) -> None:
-    assert [each.line for each in translate_runtime_command(line)[language]] == said
+    assert [command.line for command in translate_runtime_command(line)[language]] == said
 
 
 def test_every_runtime_command_is_recognized_in_each_form() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
     for row in runtime_commands.ROWS:
         for language, spoken in zip(CommandLanguage, row, strict=True):
-            for line in (each.format(**names) for each in spoken):
-                said = translate_runtime_command(line)
-                assert said, line
-                assert not spoken or [each.line for each in said[language]] == [spoken[0].format(**names)], line
+            for line in (form.format(**names) for form in spoken):
+                commands = translate_runtime_command(line)
+                assert commands, line
+                assert not spoken or [command.line for command in commands[language]] == [spoken[0].format(**names)], (
+                    line
+                )
 
 
 @pytest.mark.parametrize("program", ["crm", "pcs"])
@@ -123,7 +125,7 @@ def test_every_runtime_command_exists(program: str) -> None:
     from hasim.tools.pcs.command_registry import find_command
 
     for line in (
-        each for row in runtime_commands.ROWS for spoken in row for each in spoken if each.startswith(f"{program} ")
+        form for row in runtime_commands.ROWS for spoken in row for form in spoken if form.startswith(f"{program} ")
     ):
         words = [word for word in line.split()[1:] if not word.startswith("-")]
         if program == "pcs":
@@ -144,12 +146,12 @@ def test_other_lines_are_not_known(line: str) -> None:
 
 def test_a_language_without_a_verb_says_so() -> None:
     """crm cannot take a single property away: the low-level tool stands in, and is marked."""
-    pair = next(each for each in BASE.crm_config.walk() if each.get("name") == "no-quorum-policy")
-    said = translate_change(BASE, BASE.edit(pair, None))
-    assert [(each.line, each.native) for each in said[CommandLanguage.CRM]] == [
+    pair = next(element for element in BASE.crm_config.walk() if element.get("name") == "no-quorum-policy")
+    commands = translate_change(BASE, BASE.edit(pair, None))
+    assert [(command.line, command.native) for command in commands[CommandLanguage.CRM]] == [
         ("crm_attribute --name no-quorum-policy --delete", False)
     ]
-    assert [each.line for each in said[CommandLanguage.PCS]] == ["pcs property unset no-quorum-policy"]
+    assert [command.line for command in commands[CommandLanguage.PCS]] == ["pcs property unset no-quorum-policy"]
 
 
 def test_no_change_gives_no_commands() -> None:

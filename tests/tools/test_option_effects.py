@@ -61,12 +61,12 @@ def outcome(line: str) -> object:
     """
     first = bare_world() if line.startswith("bare:") else world()
     stage = MutableCluster(first)
-    said = run_line(stage, "node1", line.removeprefix("bare:"))
+    result = run_line(stage, "node1", line.removeprefix("bare:"))
     ended = stage.time
     stage.run_until(ended + A_WHILE)
     shell = first.machines["node1"].shell
     machines = {name: replace(machine, shell=shell) for name, machine in stage.machines.items()}
-    return said, machines, ended
+    return result, machines, ended
 
 
 A_WHILE = 20_000
@@ -193,22 +193,22 @@ def test_no_effect_page_is_up_to_date() -> None:
 )
 def test_unsupported_features_are_rejected(line: str) -> None:
     """The error names the feature, the exit status is 3, and nothing changes."""
-    said = run_line(MutableCluster(world()), "node1", line)
-    assert (said.stdout, said.exit) == ("", 3)
-    assert "not model" in said.stderr
+    result = run_line(MutableCluster(world()), "node1", line)
+    assert (result.stdout, result.exit) == ("", 3)
+    assert "not model" in result.stderr
 
 
 def test_journalctl_time_range() -> None:
     """--since and --until accept the common time formats."""
     stage = MutableCluster(world())
-    whole = run_line(stage, "node1", "journalctl").stdout.splitlines()
-    first, last = whole[0][7:15], whole[-1][7:15]
-    assert run_line(stage, "node1", f"journalctl --since {first} --until {last}").stdout.splitlines() == whole
-    assert run_line(stage, "node1", "journalctl -S yesterday -U tomorrow").stdout.splitlines() == whole
-    assert run_line(stage, "node1", "journalctl -S @0").stdout.splitlines() == whole
-    before = [line for line in whole if line[7:15] < last]
-    some = run_line(stage, "node1", f'journalctl -U "$(date +%F) {before[-1][7:15]}"').stdout.splitlines()
-    assert some == before
+    full = run_line(stage, "node1", "journalctl").stdout.splitlines()
+    first, last = full[0][7:15], full[-1][7:15]
+    assert run_line(stage, "node1", f"journalctl --since {first} --until {last}").stdout.splitlines() == full
+    assert run_line(stage, "node1", "journalctl -S yesterday -U tomorrow").stdout.splitlines() == full
+    assert run_line(stage, "node1", "journalctl -S @0").stdout.splitlines() == full
+    before = [line for line in full if line[7:15] < last]
+    partial = run_line(stage, "node1", f'journalctl -U "$(date +%F) {before[-1][7:15]}"').stdout.splitlines()
+    assert partial == before
     assert run_line(stage, "node1", "journalctl -S 'last week'").stderr == "Failed to parse timestamp: last week\n"
 
 
@@ -219,5 +219,5 @@ def test_timeout_does_not_pretend_to_have_ended_a_command() -> None:
 
 
 def test_invalid_xml_is_not_an_internal_error() -> None:
-    said = run_line(MutableCluster(world()), "node1", "crm_simulate -R -x a.txt")
-    assert (said.exit, said.stderr[:30]) == (78, "crm_simulate: XML is not well-")
+    result = run_line(MutableCluster(world()), "node1", "crm_simulate -R -x a.txt")
+    assert (result.exit, result.stderr[:30]) == (78, "crm_simulate: XML is not well-")

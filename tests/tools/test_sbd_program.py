@@ -95,6 +95,8 @@ def test_the_disks_are_used_as_the_real_program_does(tmp_path: Path) -> None:
             timeout=60,
         )
         ours = session.run("node1", " ".join(["sbd", *(DISKS.get(word, word) for word in words)]))
-        said = [plain(text.replace(f"{tmp_path}/", "")) for text in (real.stdout, real.stderr)]
-        told = [plain(re.sub(r"/dev/\w+", lambda found: NAMES[found[0]], text)) for text in (ours.stdout, ours.stderr)]
-        assert (real.returncode, *said) == (ours.exit, *told), line
+        expected = [plain(text.replace(f"{tmp_path}/", "")) for text in (real.stdout, real.stderr)]
+        actual = [
+            plain(re.sub(r"/dev/\w+", lambda match: NAMES[match[0]], text)) for text in (ours.stdout, ours.stderr)
+        ]
+        assert (real.returncode, *expected) == (ours.exit, *actual), line

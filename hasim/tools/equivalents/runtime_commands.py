@@ -98,7 +98,7 @@ Form = tuple[tuple[str, str | None], ...]
 def translate_runtime_command(line: str) -> Mapping[CommandLanguage, list[ShellCommand]]:
     """Return the equivalent in each language of a command that does not change the configuration.
 
-    The result is empty if the line is unknown or changes the configuration, for which `translate_change` is responsible. A
+    The result is empty if the line is unknown or changes the configuration (see `translate_change`). A
     language without an equivalent has an empty list.
     """
     form = _parse_form(line)

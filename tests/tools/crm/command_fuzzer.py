@@ -34,11 +34,11 @@ class CommandFuzzer(StatementFuzzer):
         super().__init__(seed)
         self.cib = cib
         elements = list(Cib.parse(cib).configuration.walk())
-        self.ids = [each.id for each in elements if each.tag in RESOURCES]
-        self.primitives = [each.id for each in elements if each.tag == "primitive" and each.id]
-        self.groups = [each.id for each in elements if each.tag == "group"]
-        self.all = [each.id for each in elements if each.tag in OBJECTS]
-        self.nodes = [each.get("uname", "") or "" for each in elements if each.tag == "node"]
+        self.ids = [element.id for element in elements if element.tag in RESOURCES]
+        self.primitives = [element.id for element in elements if element.tag == "primitive" and element.id]
+        self.groups = [element.id for element in elements if element.tag == "group"]
+        self.all = [element.id for element in elements if element.tag in OBJECTS]
+        self.nodes = [element.get("uname", "") or "" for element in elements if element.tag == "node"]
 
     def id(self) -> str:
         """Choose an id, usually of an existing object."""
@@ -135,7 +135,9 @@ class CommandFuzzer(StatementFuzzer):
         """Return the configuration text with random manual edits."""
         text = self.shown("")
         statements = text.replace("\\\n", "\0").split("\n")[:-1]
-        statements = [each for each in statements if not each.startswith("xml")]  # in whose faults lxml speaks
+        statements = [
+            statement for statement in statements if not statement.startswith("xml")
+        ]  # in whose faults lxml speaks
         for _ in range(self.random.randint(1, 4)):
             if not statements:
                 break
@@ -193,7 +195,7 @@ def _words(line: str) -> tuple[str, ...]:
         return tuple(line.split())
 
 
-def as_of_now(text: str) -> str:
+def update_feature_set(text: str) -> str:
     """Return the CIB with a feature set of this generation, as any running cluster would have it.
 
     With a much older one, crm would store its changes in a form that cannot say that elements change places.
@@ -206,10 +208,12 @@ def without_comments(text: str) -> str:
     return re.sub(r"(?s)<!--.*?-->", "", text)
 
 
-def found(seed: int, folder: Path) -> Iterator[CrmComparison]:
+def compare_on_recorded_cib(seed: int, folder: Path) -> Iterator[CrmComparison]:
     """Generate calls for one of the recorded CIBs."""
     paths = list_recordings("peer/xml", "*.xml")
-    cib = without_comments(as_of_now(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8")))
+    cib = without_comments(
+        update_feature_set(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8"))
+    )
     yield from compare_calls(cib, CommandFuzzer(seed, cib).calls(), folder)
 
 
@@ -217,18 +221,18 @@ HOST = ("got no meta-data", "no such resource agent")
 """The real crm's messages about agents that are not installed on the test host."""
 
 
-def kind(found: CrmComparison) -> str:
+def classify(comparison: CrmComparison) -> str:
     """Classify the difference in a comparison; empty if there is none."""
-    if found.crashed:
+    if comparison.crashed:
         return "the real crm crashed"
-    if any(text in found.theirs.stderr for text in HOST):
+    if any(text in comparison.theirs.stderr for text in HOST):
         return "about agents of this host"
-    if found.is_identical:
+    if comparison.is_identical:
         return ""
-    if "does not model" in found.ours.stderr:
+    if "does not model" in comparison.ours.stderr:
         return "refused"
     verified = r"\(\w+\) \t|crm_verify:|validity error"
-    return "verification" if re.search(verified, found.theirs.stderr + found.ours.stderr) else "different"
+    return "verification" if re.search(verified, comparison.theirs.stderr + comparison.ours.stderr) else "different"
 
 
 def main() -> None:
@@ -241,12 +245,12 @@ def main() -> None:
     count: Counter[str] = Counter()
     for seed in range(chosen.seed, chosen.seed + chosen.cases):
         with tempfile.TemporaryDirectory() as folder:
-            for each in found(seed, Path(folder)):
-                what = kind(each)
-                count[what or "alike"] += 1
-                if what == "different" or (what == "verification" and chosen.verification):
-                    print(f"--- seed {seed}\n{each}\n", flush=True)
-    print(", ".join(f"{number} {what}" for what, number in count.most_common()))
+            for comparison in compare_on_recorded_cib(seed, Path(folder)):
+                category = classify(comparison)
+                count[category or "alike"] += 1
+                if category == "different" or (category == "verification" and chosen.verification):
+                    print(f"--- seed {seed}\n{comparison}\n", flush=True)
+    print(", ".join(f"{number} {category}" for category, number in count.most_common()))
 
 
 if __name__ == "__main__":

@@ -213,9 +213,9 @@ def test_transition_is_saved_in_shadow_directory(old_cluster):
 
 def test_cibstatus_does_not_change_the_cluster(cluster):
     id_ = cluster.run("node1", "crm_node -l").stdout.split()[0]
-    said = cluster.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
-    assert said.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
-    assert "OFFLINE: [ node1 ]" in said.stdout
+    result = cluster.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
+    assert result.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
+    assert "OFFLINE: [ node1 ]" in result.stdout
     assert "Online: [ node1 node2 ]" in crm(cluster, "status")[1]
 
 
@@ -258,8 +258,8 @@ def test_ra_validate_runs_the_agent() -> None:
     session = Session("two-servers")
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=3").exit == 0
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=x").exit == 1
-    said = session.run("node1", "crm ra validate IPaddr2 ip=10.0.0.1")
-    assert (said.exit, "validate-all of ocf:heartbeat:IPaddr2" in said.stderr) == (3, True)
+    result = session.run("node1", "crm ra validate IPaddr2 ip=10.0.0.1")
+    assert (result.exit, "validate-all of ocf:heartbeat:IPaddr2" in result.stderr) == (3, True)
     assert session.run("node1", "crm ra validate stonith:fence_apc ip=10.0.0.1").exit == 1
-    wrong = session.run("node1", "crm ra validate ocf:pacemaker:Dummy foo").stderr
-    assert wrong == "ERROR: ra.validate: dictionary update sequence element #0 has length 1; 2 is required\n"
+    invalid = session.run("node1", "crm ra validate ocf:pacemaker:Dummy foo").stderr
+    assert invalid == "ERROR: ra.validate: dictionary update sequence element #0 has length 1; 2 is required\n"

@@ -13,7 +13,7 @@ from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
 from tests.support import generate_seeds, require_shared
 from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls
 from tests.support.digest_file import DigestFile
-from tests.tools.crm.command_fuzzer import found, kind
+from tests.tools.crm.command_fuzzer import classify, compare_on_recorded_cib
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
 from tests.tools.crm.statement_fuzzer import StatementFuzzer
@@ -48,7 +48,7 @@ def together(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
 
 
 def differences(played: Iterator[CrmComparison]) -> str:
-    return "\n".join(str(each) for each in played if not each.crashed and not each.is_identical)
+    return "\n".join(str(comparison) for comparison in played if not comparison.crashed and not comparison.is_identical)
 
 
 @pytest.mark.differential
@@ -98,8 +98,12 @@ def test_every_kind_of_command_is_covered():
 def test_generated_commands_on_recorded_cib(seed, tmp_path):
     """A sample of the cases that ``python -m tests.tools.crm.command_fuzzer`` generates."""
     require_shared("peer")
-    wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]
-    assert "\n".join(map(str, wrong)) == ""
+    mismatches = [
+        comparison
+        for comparison in compare_on_recorded_cib(seed, tmp_path)
+        if classify(comparison) in ("different", "refused")
+    ]
+    assert "\n".join(map(str, mismatches)) == ""
 
 
 def run_sequences(sequences: Iterable[Iterable[CrmCall]]) -> Iterator[tuple[str, object]]:

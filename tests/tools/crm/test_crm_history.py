@@ -91,31 +91,31 @@ history events
 @cache
 def session(dialect: str) -> Session:
     """Return a session with a killed web server and a rebooted node, so that both nodes have been DC."""
-    found = Session("tutorial", dialect=dialect, timezone="UTC")
+    cluster = Session("tutorial", dialect=dialect, timezone="UTC")
     for line in ("killall -9 httpd", "crm configure primitive d ocf:pacemaker:Dummy", "crm node standby node2"):
-        found.run("node1", line)
-        found.settle()
-    found.fault("power-off", node="node1")
-    found.settle()
-    found.fault("power-on", node="node1")
-    found.settle()
-    return found
+        cluster.run("node1", line)
+        cluster.settle()
+    cluster.fault("power-off", node="node1")
+    cluster.settle()
+    cluster.fault("power-on", node="node1")
+    cluster.settle()
+    return cluster
 
 
 def report(dialect: str, folder: Path) -> None:
     """Write what `crm report` collects: logs, the CIB and the scheduler inputs."""
-    found = session(dialect)
+    cluster = session(dialect)
     (folder / "description.txt").write_text("")
     for node in ("node1", "node2"):
         (folder / node / "pengine").mkdir(parents=True)
-        log = found.run(node, "cat /var/log/messages" if dialect == "1.1" else "journalctl").stdout
+        log = cluster.run(node, "cat /var/log/messages" if dialect == "1.1" else "journalctl").stdout
         if dialect == "1.1":
             (folder / node / "ha-log.txt").write_text(log, encoding="utf-8")
         else:
             log = re.sub(r"(?m)^May (\d\d) (\S+)", r"2026-05-\1T\2+0000", log)
             (folder / node / "journal.log").write_text(log, encoding="utf-8")
-        (folder / node / "cib.xml").write_text(found.run(node, "cibadmin -Q").stdout, encoding="utf-8")
-        for number, cib in enumerate(found.world.stacks[node].inputs):
+        (folder / node / "cib.xml").write_text(cluster.run(node, "cibadmin -Q").stdout, encoding="utf-8")
+        for number, cib in enumerate(cluster.world.stacks[node].inputs):
             (folder / node / "pengine" / f"pe-input-{number}.bz2").write_bytes(bz2.compress(cib.text().encode()))
 
 
@@ -129,14 +129,14 @@ def level(text: str, folder: Path) -> str:
 
 def real(folder: Path, home: Path, words: list[str], stdin: str = "") -> tuple[str, str, int]:
     require_program("crm")
-    said = get_real_crm().run(("-H", str(folder), *words), stdin, home)
-    return level(said.stdout, folder), level(said.stderr, folder), said.exit
+    result = get_real_crm().run(("-H", str(folder), *words), stdin, home)
+    return level(result.stdout, folder), level(result.stderr, folder), result.exit
 
 
 def ours(dialect: str, line: str, folder: Path) -> tuple[str, str, int]:
-    found = session(dialect).fork("tried")
-    said = found.run("node2", f"crm {line}")
-    return level(said.stdout, folder), level(said.stderr, folder), said.exit
+    cluster = session(dialect).fork("tried")
+    result = cluster.run("node2", f"crm {line}")
+    return level(result.stdout, folder), level(result.stderr, folder), result.exit
 
 
 @pytest.fixture(scope="module", params=["1.1", "2.1"])
@@ -152,34 +152,36 @@ def made(request, tmp_path_factory):
 @pytest.mark.parametrize("line", LINES)
 def test_history_matches_real_crm(line, made):
     dialect, folder, home = made
-    mine, theirs = ours(dialect, line, folder), real(folder, home, line.split())
-    assert _simulations_apart(mine) == _simulations_apart(theirs)
+    simulated, theirs = ours(dialect, line, folder), real(folder, home, line.split())
+    assert _simulations_apart(simulated) == _simulations_apart(theirs)
 
 
 @pytest.mark.differential
 def test_settings_last_as_long_as_a_run(made):
     dialect, folder, home = made
     (tmp := home / "lines.crm").write_text(TOGETHER, encoding="utf-8")
-    found = session(dialect).fork("lines")
-    found.write("node2", "/root/lines.crm", TOGETHER)
-    said = found.run("node2", "crm -f /root/lines.crm")
-    assert (level(said.stdout, folder), level(said.stderr, folder), said.exit) == real(folder, home, ["-f", str(tmp)])
+    cluster = session(dialect).fork("lines")
+    cluster.write("node2", "/root/lines.crm", TOGETHER)
+    result = cluster.run("node2", "crm -f /root/lines.crm")
+    assert (level(result.stdout, folder), level(result.stderr, folder), result.exit) == real(
+        folder, home, ["-f", str(tmp)]
+    )
 
 
-def _simulations_apart(said: tuple[str, str, int]) -> tuple[str, str, int]:
+def _simulations_apart(result: tuple[str, str, int]) -> tuple[str, str, int]:
     """Strip the output of crm_simulate, which hasim prints in the format of Pacemaker 3.0."""
-    told = "INFO: running ptest with "
-    if told not in said[0] + said[1]:
-        return said
-    out, err = (re.sub(f"(?m)^{told}.*\n", "", text) for text in said[:2])
-    return out[out.index("Transition node") :], err, said[2]
+    marker = "INFO: running ptest with "
+    if marker not in result[0] + result[1]:
+        return result
+    out, err = (re.sub(f"(?m)^{marker}.*\n", "", text) for text in result[:2])
+    return out[out.index("Transition node") :], err, result[2]
 
 
 def test_a_newer_crm_knows_the_newer_daemons() -> None:
     """In the generation of Pacemaker 3.0 transitions are found; the times are as the journal has them."""
-    said = session("3.0").fork("seen").run("node2", "crm history transitions").stdout.splitlines()
-    assert len(said) > 4
-    assert any(line.endswith(" vip") for line in said)
+    result = session("3.0").fork("seen").run("node2", "crm history transitions").stdout.splitlines()
+    assert len(result) > 4
+    assert any(line.endswith(" vip") for line in result)
 
 
 def test_a_file_has_no_history(tmp_path, monkeypatch) -> None:

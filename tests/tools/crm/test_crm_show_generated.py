@@ -18,19 +18,19 @@ CALLS = (CrmCall(("configure", "show")), CrmCall(("configure", "show", "xml")))
 def test_show_matches_real_crm(schema, tmp_path):
     """Elements and attributes as the schema allows them, sparse and dense."""
     require_program("crm")
-    wrong: list[CrmComparison] = []
+    mismatches: list[CrmComparison] = []
     faults: Counter[str] = Counter()
     for seed, fill in zip(generate_seeds(3), (0.2, 0.5, 0.2), strict=True):
-        for found in compare_calls(generate_cib(schema, seed, fill), CALLS, tmp_path):
-            if "does not conform" in found.theirs.stderr:  # two of the oldest schemas allow what cibadmin does not
+        for comparison in compare_calls(generate_cib(schema, seed, fill), CALLS, tmp_path):
+            if "does not conform" in comparison.theirs.stderr:  # two of the oldest schemas allow what cibadmin does not
                 continue
-            if has_crashed(found.theirs):
-                assert find_crash_site(found.theirs), found.theirs.stderr
-                faults[find_crash_site(found.theirs)] += 1
-            elif not found.is_identical:
-                wrong.append(found)
+            if has_crashed(comparison.theirs):
+                assert find_crash_site(comparison.theirs), comparison.theirs.stderr
+                faults[find_crash_site(comparison.theirs)] += 1
+            elif not comparison.is_identical:
+                mismatches.append(comparison)
     print(f"{schema}: {dict(faults)}")
-    assert "\n".join(map(str, wrong)) == ""
+    assert "\n".join(map(str, mismatches)) == ""
 
 
 @pytest.mark.differential
@@ -50,5 +50,5 @@ def test_fork_server_matches_fresh_process(tmp_path):
         done = subprocess.run(
             [program, *arguments], env=environment, cwd=tmp_path, capture_output=True, text=True, input="", check=False
         )
-        said = get_real_crm().run(arguments, "", tmp_path)
-        assert (said.exit, said.stdout, said.stderr) == (done.returncode, done.stdout, done.stderr)
+        result = get_real_crm().run(arguments, "", tmp_path)
+        assert (result.exit, result.stdout, result.stderr) == (done.returncode, done.stdout, done.stderr)

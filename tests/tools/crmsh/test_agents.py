@@ -34,12 +34,12 @@ def test_tutorial_agents_match_real_metadata(name):
     root = ElementTree.fromstring(done.stdout)
     known = get_agent(name)
     assert known is not None
-    assert list(known.parameters) == [each.get("name") for each in root.iter("parameter")]
-    required = [each.get("name") for each in root.iter("parameter") if each.get("required") == "1"]
-    assert [each.name for each in known.parameters.values() if each.required] == required
-    advised = {(each.get("name"), each.get("timeout")) for each in root.iter("action") if each.get("timeout")}
-    ours = {(each.name, each.advised.get("timeout")) for each in known.actions}
-    assert {each for each in advised if each[0] not in ("meta-data", "validate-all")} <= ours
+    assert list(known.parameters) == [parameter.get("name") for parameter in root.iter("parameter")]
+    required = [parameter.get("name") for parameter in root.iter("parameter") if parameter.get("required") == "1"]
+    assert [parameter.name for parameter in known.parameters.values() if parameter.required] == required
+    advised = {(action.get("name"), action.get("timeout")) for action in root.iter("action") if action.get("timeout")}
+    ours = {(action.name, action.advised.get("timeout")) for action in known.actions}
+    assert {advice for advice in advised if advice[0] not in ("meta-data", "validate-all")} <= ours
 
 
 def test_every_agent_can_be_read():

@@ -44,9 +44,9 @@ def said(draft: DraftCib) -> list[str]:
 
 
 def element(draft: DraftCib, id_: str) -> str:
-    found = draft.cib.by_id(id_)
-    assert found is not None
-    return "".join(part.strip() for part in write_xml(found).split("\n"))
+    match = draft.cib.by_id(id_)
+    assert match is not None
+    return "".join(part.strip() for part in write_xml(match).split("\n"))
 
 
 def test_the_articles_commands_give_the_recorded_ids():
@@ -118,7 +118,7 @@ def test_deleting_a_group_frees_its_members():
     draft = draft_of("group g a b\nlocation l g 100: node1\n")
     assert delete(draft, ["g"])
     assert said(draft) == ["INFO: modified location:l from g to a"]
-    assert [each.id for each in draft.cib.resources.children] == ["c", "d", "a", "b"]
+    assert [child.id for child in draft.cib.resources.children] == ["c", "d", "a", "b"]
 
 
 def test_deleting_the_last_member_deletes_the_group():
@@ -240,9 +240,9 @@ def test_unique_parameters_must_differ():
 def test_hyphenated_parameter_is_normalized():
     draft = draft_of()
     assert run(draft, "primitive v IPaddr2 ip=10.0.0.1 cidr-netmask=24")
-    found = draft.cib.by_id("v")
-    assert found is not None
-    assert [pair.get("name") for pair in found.walk() if pair.tag == "nvpair"] == ["ip", "cidr_netmask"]
+    match = draft.cib.by_id("v")
+    assert match is not None
+    assert [pair.get("name") for pair in match.walk() if pair.tag == "nvpair"] == ["ip", "cidr_netmask"]
 
 
 def test_edits_return_new_documents():

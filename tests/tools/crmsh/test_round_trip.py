@@ -31,23 +31,23 @@ def text_of(cib: Cib) -> str:
 
 def says_a_name_twice(configuration: Element) -> bool:
     """Return whether a set repeats a name; statements keep only the last value."""
-    sets = [[pair.get("name") for pair in each.all("nvpair")] for each in configuration.walk()]
+    sets = [[pair.get("name") for pair in element.all("nvpair")] for element in configuration.walk()]
     return any(len(names) != len(set(names)) for names in sets)
 
 
 def holds_comments(configuration: Element) -> bool:
     """Comments get a number sign in front."""
-    return any(each.tag == "#comment" for each in configuration.walk())
+    return any(element.tag == "#comment" for element in configuration.walk())
 
 
 def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
     draft = DraftCib(cib)
-    assert load(draft, text_of(cib)), [each.text for each in draft.messages]
+    assert load(draft, text_of(cib)), [message.text for message in draft.messages]
     if not says_a_name_twice(cib.configuration) and not holds_comments(cib.configuration):
         assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration))
     for method in methods:
         draft = DraftCib(cib)
-        assert load(draft, write_xml(cib.root), method, xml=True), [each.text for each in draft.messages]
+        assert load(draft, write_xml(cib.root), method, xml=True), [message.text for message in draft.messages]
         assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration)), method
 
 
@@ -73,4 +73,4 @@ def test_recorded_configurations_round_trip(first):
         return ""
 
     chosen = list(enumerate(RECORDED))[first::4]
-    assert [found for number, path in chosen if (found := problem(number, path))] == []
+    assert [error for number, path in chosen if (error := problem(number, path))] == []

@@ -37,12 +37,12 @@ def read(name: str) -> Cib:
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 def test_every_configuration_is_shown_as_crmsh_shows_it():
     """All of the scheduler's regression suite."""
-    wrong = []
+    mismatches = []
     for name in CASES:
         expected = lines(require_shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
         if lines(text_of(read(name), ("passw*",))) != expected:
-            wrong.append(name)
-    assert wrong == []
+            mismatches.append(name)
+    assert mismatches == []
 
 
 @pytest.mark.conformance

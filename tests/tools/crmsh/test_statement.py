@@ -145,8 +145,8 @@ def test_syntax_error_has_token():
 
 def test_roles_are_called_as_the_schema_calls_them():
     """Before schema 3.7 a promoted resource is a master, and that is said."""
-    around = ParseContext(CibSchema("pacemaker-3.0"))
-    element = parse_line("colocation c inf: a:Promoted b", around)
+    context = ParseContext(CibSchema("pacemaker-3.0"))
+    element = parse_line("colocation c inf: a:Promoted b", context)
     assert element.get("rsc-role") == "Master"
-    assert [message.level for message in around.messages] == ["WARNING"]
+    assert [message.level for message in context.messages] == ["WARNING"]
     assert xml("colocation c inf: a:Promoted b", "pacemaker-3.9").count("Promoted") == 1

@@ -89,7 +89,7 @@ AGENTS = (
 )
 
 
-def meta(draft: MutableCib) -> None:
+def set_meta(draft: MutableCib) -> None:
     """Set a meta-attribute of a resource."""
     owners = [*draft.resources(), *draft.section("resources").findall("template")]
     if owners:
@@ -97,7 +97,7 @@ def meta(draft: MutableCib) -> None:
         draft.set_pair(draft.one(*owners), "meta_attributes", name, draft.one(*META[name]))
 
 
-def defaults(draft: MutableCib) -> None:
+def set_defaults(draft: MutableCib) -> None:
     """Set resource or operation defaults, possibly with a rule."""
     tag = draft.one("rsc_defaults", "rsc_defaults", "op_defaults")
     section = draft.section(tag)
@@ -111,29 +111,31 @@ def defaults(draft: MutableCib) -> None:
     draft.add(block, "nvpair", name=name, value=value)
 
 
-def less(draft: MutableCib) -> None:
+def remove_pair(draft: MutableCib) -> None:
     """Remove a name/value pair or a whole set."""
-    found = [each for each in draft.configuration.iter() if each.tag in ("nvpair", "meta_attributes", "op")]
-    if found:
-        gone = draft.one(*found)
-        parent = draft.parent(gone)
-        parent.remove(gone)
+    candidates = [
+        element for element in draft.configuration.iter() if element.tag in ("nvpair", "meta_attributes", "op")
+    ]
+    if candidates:
+        victim = draft.one(*candidates)
+        parent = draft.parent(victim)
+        parent.remove(victim)
 
 
-def option(draft: MutableCib) -> None:
+def set_option(draft: MutableCib) -> None:
     """Set a cluster option."""
     name = draft.one(*OPTIONS)
     section = draft.section("crm_config")
     if section.find("cluster_property_set") is None or draft.likely(0.1):
         draft.add(section, "cluster_property_set")
     block = draft.one(*section.findall("cluster_property_set"))
-    pair = next((each for each in block.findall("nvpair") if each.get("name") == name), None)
+    pair = next((pair for pair in block.findall("nvpair") if pair.get("name") == name), None)
     if pair is None:
         pair = draft.add(block, "nvpair", name=name, value="")
     pair.set("value", draft.one(*OPTIONS[name]))
 
 
-def node_attribute(draft: MutableCib) -> None:
+def set_node_attribute(draft: MutableCib) -> None:
     """Set a permanent attribute or the utilization of a node."""
     for node in draft.some(draft.nodes(), 2):
         name = draft.one(*NODE_ATTRIBUTES)
@@ -142,29 +144,29 @@ def node_attribute(draft: MutableCib) -> None:
             draft.set_pair(node, "utilization", draft.one("cpu", "memory"), draft.one("8", "0", "1024"))
 
 
-def node(draft: MutableCib) -> None:
+def change_node(draft: MutableCib) -> None:
     """Add or remove a node, or change its type."""
     nodes = draft.nodes()
-    what = draft.one("new", "gone", "type", "name")
-    if what == "new" or not nodes:
+    choice = draft.one("new", "gone", "type", "name")
+    if choice == "new" or not nodes:
         name = draft.one("nodeX", "a.b.example.org", "x y", "\u00e9", "12")
         draft.add(draft.section("nodes"), "node", uname=name)
-    elif what == "gone":
+    elif choice == "gone":
         draft.section("nodes").remove(draft.one(*nodes))
-    elif what == "type":
+    elif choice == "type":
         draft.one(*nodes).set("type", draft.one("member", "normal", "remote"))
     else:
         draft.one(*nodes).set("description", draft.one(*DESCRIPTIONS))
 
 
-def utilization(draft: MutableCib) -> None:
+def set_utilization(draft: MutableCib) -> None:
     """Set the utilization of a resource."""
     primitives = draft.resources("primitive")
     if primitives:
         draft.set_pair(draft.one(*primitives), "utilization", draft.one("cpu", "memory"), draft.one("2", "99"))
 
 
-def parameter(draft: MutableCib) -> None:
+def set_parameter(draft: MutableCib) -> None:
     """Set a parameter of a resource or an operation."""
     owners = [*draft.resources("primitive"), *draft.section("resources").iter("op")]
     if owners:
@@ -173,7 +175,7 @@ def parameter(draft: MutableCib) -> None:
         draft.set_pair(draft.one(*owners), "instance_attributes", name, draft.one(*values))
 
 
-def operation(draft: MutableCib) -> None:
+def set_operation(draft: MutableCib) -> None:
     """Add or change an operation."""
     primitives = [*draft.resources("primitive"), *draft.section("resources").findall("template")]
     if not primitives:
@@ -191,9 +193,9 @@ def operation(draft: MutableCib) -> None:
         op.set(name, draft.one(*values.get(name, ("true", "false", "0"))) if name != "start-delay" else "5s")
 
 
-def agent(draft: MutableCib) -> None:
+def change_agent(draft: MutableCib) -> None:
     """Change the agent of a primitive."""
-    primitives = [each for each in draft.resources("primitive") if each.get("class")]
+    primitives = [element for element in draft.resources("primitive") if element.get("class")]
     if primitives:
         chosen, (standard, provider, kind) = draft.one(*primitives), draft.one(*AGENTS)
         chosen.attrib.pop("provider", None)
@@ -203,7 +205,7 @@ def agent(draft: MutableCib) -> None:
         chosen.set("type", kind)
 
 
-def resource(draft: MutableCib) -> None:
+def add_primitive(draft: MutableCib) -> None:
     """Add a primitive."""
     _new_primitive(draft, draft.section("resources"))
 
@@ -216,19 +218,19 @@ def _new_primitive(draft: MutableCib, parent: ET.Element, id: str = "") -> ET.El
     return ET.SubElement(parent, "primitive", attributes)
 
 
-def removed(draft: MutableCib) -> None:
+def remove_resource(draft: MutableCib) -> None:
     """Remove a resource and the references to it, but keep its histories."""
     tops = list(draft.section("resources"))
-    inner = [each for each in draft.resources("primitive") if draft.parent(each).tag == "group"]
+    inner = [element for element in draft.resources("primitive") if draft.parent(element).tag == "group"]
     if not tops:
         return
-    gone = draft.one(*inner) if inner and draft.likely(0.3) else draft.one(*tops)
-    parent = draft.parent(gone)
+    victim = draft.one(*inner) if inner and draft.likely(0.3) else draft.one(*tops)
+    parent = draft.parent(victim)
     if parent.tag == "group" and len(parent.findall("primitive")) == 1:
         return
-    parent.remove(gone)
-    for each in gone.iter():
-        _forget(draft, each.get("id", ""))
+    parent.remove(victim)
+    for element in victim.iter():
+        _forget(draft, element.get("id", ""))
 
 
 def _forget(draft: MutableCib, id: str) -> None:
@@ -242,23 +244,23 @@ def _forget(draft: MutableCib, id: str) -> None:
                 else:
                     parent.remove(child)
     for tag, inner in (("resource_set", "resource_ref"), ("tag", "obj_ref")):
-        for each in list(draft.configuration.iter(tag)):
-            if each.find(inner) is None and not each.get("id-ref"):
-                draft.parent(each).remove(each)
-    for each in list(draft.section("constraints")):
-        if each.tag != "rsc_location" and len(each) == 0 and not ({"rsc", "first"} & set(each.attrib)):
-            draft.section("constraints").remove(each)
+        for element in list(draft.configuration.iter(tag)):
+            if element.find(inner) is None and not element.get("id-ref"):
+                draft.parent(element).remove(element)
+    for element in list(draft.section("constraints")):
+        if element.tag != "rsc_location" and len(element) == 0 and not ({"rsc", "first"} & set(element.attrib)):
+            draft.section("constraints").remove(element)
         if (
-            each.tag == "rsc_location"
-            and not ({"rsc", "rsc-pattern"} & set(each.attrib))
-            and not each.findall(".//resource_ref")
+            element.tag == "rsc_location"
+            and not ({"rsc", "rsc-pattern"} & set(element.attrib))
+            and not element.findall(".//resource_ref")
         ):
-            draft.section("constraints").remove(each)
+            draft.section("constraints").remove(element)
 
 
-def cloned(draft: MutableCib) -> None:
+def clone_resource(draft: MutableCib) -> None:
     """Clone a top-level primitive or group."""
-    tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group")]
+    tops = [element for element in draft.section("resources") if element.tag in ("primitive", "group")]
     if tops:
         inner = draft.one(*tops)
         clone = ET.Element("clone", {"id": draft.new_id("cl")})
@@ -268,9 +270,9 @@ def cloned(draft: MutableCib) -> None:
                 draft.set_pair(clone, "meta_attributes", name, draft.one(*META[name]))
 
 
-def grouped(draft: MutableCib) -> None:
+def group_primitive(draft: MutableCib) -> None:
     """Move a primitive into a group."""
-    free = [each for each in draft.resources("primitive") if draft.parent(each).tag in ("resources", "clone")]
+    free = [element for element in draft.resources("primitive") if draft.parent(element).tag in ("resources", "clone")]
     if free:
         inner = draft.one(*free)
         group = ET.Element("group", {"id": draft.new_id("gr")})
@@ -285,26 +287,26 @@ def _wrap(draft: MutableCib, inner: ET.Element, outer: ET.Element) -> None:
     outer.append(inner)
 
 
-def unwrapped(draft: MutableCib) -> None:
+def dissolve_container(draft: MutableCib) -> None:
     """Dissolve a clone or group and remove the references to it."""
-    outer = [each for each in draft.section("resources") if each.tag in ("clone", "group", "master")]
+    outer = [element for element in draft.section("resources") if element.tag in ("clone", "group", "master")]
     if outer:
         chosen = draft.one(*outer)
         section = draft.section("resources")
         section.remove(chosen)
         _forget(draft, chosen.get("id", ""))
-        section.extend(each for each in chosen if each.tag in ("primitive", "group"))
+        section.extend(element for element in chosen if element.tag in ("primitive", "group"))
 
 
-def bundle(draft: MutableCib) -> None:
+def add_bundle(draft: MutableCib) -> None:
     """Add a bundle, with or without a primitive."""
-    made = draft.add(draft.section("resources"), "bundle", id=draft.new_id("bun"))
-    container = ET.SubElement(made, draft.one("docker", "podman"), {"image": draft.one("pcmk:http", "x")})
+    created = draft.add(draft.section("resources"), "bundle", id=draft.new_id("bun"))
+    container = ET.SubElement(created, draft.one("docker", "podman"), {"image": draft.one("pcmk:http", "x")})
     for name, values in (("replicas", ("1", "2", "3")), ("replicas-per-host", ("1", "2")), ("promoted-max", ("1",))):
         if draft.likely(0.5):
             container.set(name, draft.one(*values))
     if draft.likely(0.7):
-        network = ET.SubElement(made, "network")
+        network = ET.SubElement(created, "network")
         network.set(draft.one("ip-range-start", "control-port"), "")
         if "control-port" in network.attrib:
             network.set("control-port", "9999")
@@ -313,23 +315,23 @@ def bundle(draft: MutableCib) -> None:
         if draft.likely(0.5):
             draft.add(network, "port-mapping", port="80")
     if draft.likely(0.5):
-        storage = ET.SubElement(made, "storage")
+        storage = ET.SubElement(created, "storage")
         draft.add(storage, "storage-mapping", source_dir="/srv", target_dir="/var", options="rw")
     if draft.likely(0.7):
-        inner = ET.SubElement(made, "primitive", {"id": draft.new_id("inb"), "class": "ocf"})
+        inner = ET.SubElement(created, "primitive", {"id": draft.new_id("inb"), "class": "ocf"})
         inner.attrib |= {"provider": "pacemaker", "type": draft.one("Dummy", "Stateful")}
     if draft.likely(0.4):
         name = draft.one("target-role", "is-managed", "maintenance", "priority")
-        draft.set_pair(made, "meta_attributes", name, draft.one(*META[name]))
+        draft.set_pair(created, "meta_attributes", name, draft.one(*META[name]))
 
 
-def remote(draft: MutableCib) -> None:
+def add_remote_node(draft: MutableCib) -> None:
     """Add a remote or guest node."""
     if draft.likely(0.5):
-        made = ET.SubElement(draft.section("resources"), "primitive", {"id": draft.new_id("rem"), "class": "ocf"})
-        made.attrib |= {"provider": "pacemaker", "type": "remote"}
+        created = ET.SubElement(draft.section("resources"), "primitive", {"id": draft.new_id("rem"), "class": "ocf"})
+        created.attrib |= {"provider": "pacemaker", "type": "remote"}
         if draft.likely(0.4):
-            draft.set_pair(made, "instance_attributes", "server", "10.0.0.9")
+            draft.set_pair(created, "instance_attributes", "server", "10.0.0.9")
     elif primitives := draft.resources("primitive"):
         chosen = draft.one(*primitives)
         draft.set_pair(chosen, "meta_attributes", "remote-node", draft.new_id("guest"))
@@ -337,63 +339,63 @@ def remote(draft: MutableCib) -> None:
             draft.set_pair(chosen, "meta_attributes", "remote-port", "3121")
 
 
-def template(draft: MutableCib) -> None:
+def add_template(draft: MutableCib) -> None:
     """Add a template and a primitive that uses it."""
     section = draft.section("resources")
-    made = ET.Element(
+    created = ET.Element(
         "template", {"id": draft.new_id("tmpl"), "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
     )
-    section.insert(0, made)
-    draft.set_pair(made, "meta_attributes", "target-role", draft.one("Stopped", "Started"))
+    section.insert(0, created)
+    draft.set_pair(created, "meta_attributes", "target-role", draft.one("Stopped", "Started"))
     if draft.likely(0.5):
-        draft.set_pair(made, "instance_attributes", "fake", "x")
+        draft.set_pair(created, "instance_attributes", "fake", "x")
     if draft.likely(0.5):
-        draft.add(draft.part(made, "operations"), "op", name="monitor", interval="10s")
-    primitives = [each for each in draft.resources("primitive") if each.get("class")]
+        draft.add(draft.part(created, "operations"), "op", name="monitor", interval="10s")
+    primitives = [element for element in draft.resources("primitive") if element.get("class")]
     user = draft.one(*primitives) if primitives and draft.likely(0.5) else _new_primitive(draft, section)
     for name in ("class", "provider", "type"):
         user.attrib.pop(name, None)
-    user.set("template", made.get("id", ""))
+    user.set("template", created.get("id", ""))
 
 
 # constraints
 
 
-def location(draft: MutableCib) -> None:
+def add_location(draft: MutableCib) -> None:
     """Add a location constraint."""
     ids = draft.ids()
     if not ids:
         return
     section = draft.section("constraints")
-    made = draft.add(section, "rsc_location", id=draft.new_id(draft.one("loc", "cli-ban", "cli-prefer")))
+    created = draft.add(section, "rsc_location", id=draft.new_id(draft.one("loc", "cli-ban", "cli-prefer")))
     form = draft.one("rsc", "rsc", "pattern", "set")
     if form == "rsc":
-        made.set("rsc", draft.one(*ids))
+        created.set("rsc", draft.one(*ids))
     elif form == "pattern":
-        made.set("rsc-pattern", draft.one(".*", "^r", "!x.*", "a|b", re.escape(draft.one(*ids)).replace("\\-", "-")))
+        created.set("rsc-pattern", draft.one(".*", "^r", "!x.*", "a|b", re.escape(draft.one(*ids)).replace("\\-", "-")))
     else:
-        _set(draft, made, ids)
+        _set(draft, created, ids)
     if draft.likely(0.2):
-        made.set("role", draft.one("Promoted", "Master", "Started", "Slave", "Stopped"))
+        created.set("role", draft.one("Promoted", "Master", "Started", "Slave", "Stopped"))
     if draft.likely(0.2):
-        made.set("resource-discovery", draft.one("always", "never", "exclusive"))
+        created.set("resource-discovery", draft.one("always", "never", "exclusive"))
     if form != "set" and draft.likely(0.5):
         for _ in range(draft.one(1, 1, 2)):
-            _rule(draft, made)
+            _rule(draft, created)
     else:
-        made.set("node", draft.one(*draft.names(), "nosuch"))
-        made.set("score", draft.one("INFINITY", "-INFINITY", "-INFINITY", "-100", "50", "0"))
+        created.set("node", draft.one(*draft.names(), "nosuch"))
+        created.set("score", draft.one("INFINITY", "-INFINITY", "-INFINITY", "-100", "50", "0"))
     if draft.likely(0.3):
-        _rule(draft, ET.SubElement(made, "lifetime"), scored=False, kind="lifetime")
+        _rule(draft, ET.SubElement(created, "lifetime"), scored=False, kind="lifetime")
 
 
 def _set(draft: MutableCib, parent: ET.Element, ids: list[str], **attributes: str) -> None:
-    made = draft.add(parent, "resource_set", **attributes)
+    created = draft.add(parent, "resource_set", **attributes)
     for id in draft.some(ids):
-        ET.SubElement(made, "resource_ref", {"id": id})
+        ET.SubElement(created, "resource_ref", {"id": id})
     for name, values in (("sequential", ("true", "false")), ("require-all", ("true", "false"))):
         if parent.tag != "rsc_location" and draft.likely(0.3):
-            made.set(name, draft.one(*values))
+            created.set(name, draft.one(*values))
 
 
 def _rule(draft: MutableCib, parent: ET.Element, *, scored: bool = True, kind: str = "") -> None:
@@ -428,12 +430,12 @@ def _expression(draft: MutableCib, rule: ET.Element, kind: str) -> None:
         choices += ["rsc", "op"]
     chosen = draft.one(*choices)
     if chosen == "rsc":
-        made = draft.add(rule, "rsc_expression", class_="ocf")
-        made.set("type", draft.one("Dummy", "Stateful"))
+        created = draft.add(rule, "rsc_expression", class_="ocf")
+        created.set("type", draft.one("Dummy", "Stateful"))
     elif chosen == "op":
-        made = draft.add(rule, "op_expression", name=draft.one("monitor", "start"))
+        created = draft.add(rule, "op_expression", name=draft.one("monitor", "start"))
         if draft.likely(0.5):
-            made.set("interval", "10s")
+            created.set("interval", "10s")
     elif chosen == "date":
         _date(draft, rule)
     else:
@@ -443,29 +445,29 @@ def _expression(draft: MutableCib, rule: ET.Element, kind: str) -> None:
 def _attribute(draft: MutableCib, rule: ET.Element) -> None:
     name = draft.one("#uname", "#uname", "site", "score", "#kind", "#ra-version", "standby", "#id", "#cluster-name")
     operation = draft.one("eq", "ne", "lt", "gte", "gt", "lte", "defined", "not_defined")
-    made = draft.add(rule, "expression", attribute=name, operation=operation)
+    created = draft.add(rule, "expression", attribute=name, operation=operation)
     if "defined" not in operation:
         values = (*draft.names(), "a b", "10", "5", "cluster", "remote", "", "1.0")
-        made.set("value", draft.one(*values))
+        created.set("value", draft.one(*values))
         if draft.likely(0.3):
-            made.set("type", draft.one("string", "number", "integer", "version"))
+            created.set("type", draft.one("string", "number", "integer", "version"))
         if draft.likely(0.1):
-            made.set("value-source", draft.one("literal", "param", "meta"))
+            created.set("value-source", draft.one("literal", "param", "meta"))
 
 
 def _date(draft: MutableCib, rule: ET.Element) -> None:
     operation = draft.one("gt", "lt", "in_range", "in_range", "date_spec")
-    made = draft.add(rule, "date_expression", operation=operation)
+    created = draft.add(rule, "date_expression", operation=operation)
     past, future = (
         draft.one("2020-01-01", "2021-02-03 04:05:06Z", "2022-W10-3"),
         draft.one("2040-01-01", "2050-06-07T08:09:10+02:00"),
     )
     if operation == "gt":
-        made.set("start", draft.one(past, future))
+        created.set("start", draft.one(past, future))
     elif operation == "lt":
-        made.set("end", draft.one(past, future))
+        created.set("end", draft.one(past, future))
     elif operation == "date_spec":
-        spec = draft.add(made, "date_spec")
+        spec = draft.add(created, "date_spec")
         for name, values in (
             ("hours", ("0-23", "9-17")),
             ("weekdays", ("1-7", "6-7")),
@@ -474,60 +476,60 @@ def _date(draft: MutableCib, rule: ET.Element) -> None:
             if draft.likely(0.5):
                 spec.set(name, draft.one(*values))
     elif draft.likely(0.5):
-        made.set("start", past)
-        made.set("end", draft.one(past, future))
+        created.set("start", past)
+        created.set("end", draft.one(past, future))
     else:
-        made.set("start", past)
-        draft.add(made, "duration", years=draft.one("1", "90"))
+        created.set("start", past)
+        draft.add(created, "duration", years=draft.one("1", "90"))
 
 
-def colocation(draft: MutableCib) -> None:
+def add_colocation(draft: MutableCib) -> None:
     """Add a colocation of two resources or of sets."""
     if len(ids := draft.ids()) > 1:
-        made = draft.add(draft.section("constraints"), "rsc_colocation")
+        created = draft.add(draft.section("constraints"), "rsc_colocation")
         if draft.likely(0.5):
-            made.attrib |= dict(zip(("rsc", "with-rsc"), draft.random.sample(ids, 2), strict=True))
+            created.attrib |= dict(zip(("rsc", "with-rsc"), draft.random.sample(ids, 2), strict=True))
             if draft.likely(0.3):
-                made.set(draft.one("rsc-role", "with-rsc-role"), draft.one("Promoted", "Master", "Started"))
+                created.set(draft.one("rsc-role", "with-rsc-role"), draft.one("Promoted", "Master", "Started"))
         else:
             for _ in range(draft.one(1, 2)):
-                _set(draft, made, ids, **draft.one({}, {}, {"role": "Master"}))
-        made.set("score", draft.one("INFINITY", "-INFINITY", "100", "-5"))
+                _set(draft, created, ids, **draft.one({}, {}, {"role": "Master"}))
+        created.set("score", draft.one("INFINITY", "-INFINITY", "100", "-5"))
 
 
-def order(draft: MutableCib) -> None:
+def add_order(draft: MutableCib) -> None:
     """Add an ordering of two resources or of sets."""
     if len(ids := draft.ids()) > 1:
-        made = draft.add(draft.section("constraints"), "rsc_order")
+        created = draft.add(draft.section("constraints"), "rsc_order")
         if draft.likely(0.5):
-            made.attrib |= dict(zip(("first", "then"), draft.random.sample(ids, 2), strict=True))
+            created.attrib |= dict(zip(("first", "then"), draft.random.sample(ids, 2), strict=True))
             if draft.likely(0.3):
-                made.set(draft.one("first-action", "then-action"), draft.one("start", "stop", "promote", "demote"))
+                created.set(draft.one("first-action", "then-action"), draft.one("start", "stop", "promote", "demote"))
         else:
             for _ in range(draft.one(1, 2)):
-                _set(draft, made, ids, **draft.one({}, {}, {"action": "promote"}))
+                _set(draft, created, ids, **draft.one({}, {}, {"action": "promote"}))
         if draft.likely(0.6):
-            made.set("kind", draft.one("Mandatory", "Optional", "Serialize"))
+            created.set("kind", draft.one("Mandatory", "Optional", "Serialize"))
         if draft.likely(0.3):
-            made.set("symmetrical", draft.one("true", "false"))
+            created.set("symmetrical", draft.one("true", "false"))
 
 
-def ticket(draft: MutableCib) -> None:
+def add_ticket(draft: MutableCib) -> None:
     """Make a resource depend on a ticket, and possibly record its state."""
     name = draft.one("ticketA", "ticketB", "T1", "\u00e9")
     if ids := draft.ids():
-        made = draft.add(draft.section("constraints"), "rsc_ticket", ticket=name)
+        created = draft.add(draft.section("constraints"), "rsc_ticket", ticket=name)
         if draft.likely(0.7):
-            made.set("rsc", draft.one(*ids))
+            created.set("rsc", draft.one(*ids))
             if draft.likely(0.3):
-                made.set("rsc-role", draft.one("Master", "Started", "Slave"))
+                created.set("rsc-role", draft.one("Master", "Started", "Slave"))
         else:
-            _set(draft, made, ids)
+            _set(draft, created, ids)
         if draft.likely(0.6):
-            made.set("loss-policy", draft.one("stop", "demote", "fence", "freeze"))
+            created.set("loss-policy", draft.one("stop", "demote", "fence", "freeze"))
     if draft.likely(0.7):
         tickets = draft.part(draft.status, "tickets")
-        if not any(each.get("id") == name for each in tickets):
+        if not any(state.get("id") == name for state in tickets):
             state = draft.add(tickets, "ticket_state", id=name)
             for key, values in (
                 ("granted", ("true", "false")),
@@ -542,10 +544,10 @@ def ticket(draft: MutableCib) -> None:
 # rarer sections
 
 
-def topology(draft: MutableCib) -> None:
+def add_topology(draft: MutableCib) -> None:
     """Add fencing levels by node name, pattern or attribute."""
     section = draft.section("fencing-topology")
-    devices = [each.get("id", "") for each in draft.resources("primitive") if each.get("class") == "stonith"]
+    devices = [element.get("id", "") for element in draft.resources("primitive") if element.get("class") == "stonith"]
     for _ in range(draft.one(1, 2, 3)):
         level = draft.add(section, "fencing-level", index=draft.one("1", "2", "9"))
         level.set("devices", ",".join(draft.some(devices)) if devices else "dev1,dev2")
@@ -556,33 +558,33 @@ def topology(draft: MutableCib) -> None:
             level.set(form, draft.one(*draft.names()) if form == "target" else "node.*")
 
 
-def tag(draft: MutableCib) -> None:
+def add_tag(draft: MutableCib) -> None:
     """Add a tag."""
-    if ids := [*draft.ids(), *(each.get("id", "") for each in draft.section("constraints"))]:
-        made = draft.add(draft.section("tags"), "tag", id=draft.new_id("tag"))
+    if ids := [*draft.ids(), *(element.get("id", "") for element in draft.section("constraints"))]:
+        created = draft.add(draft.section("tags"), "tag", id=draft.new_id("tag"))
         for id in draft.some(ids):
-            ET.SubElement(made, "obj_ref", {"id": id})
+            ET.SubElement(created, "obj_ref", {"id": id})
 
 
-def alert(draft: MutableCib) -> None:
+def add_alert(draft: MutableCib) -> None:
     """Add an alert."""
-    made = draft.add(draft.section("alerts"), "alert", path=draft.one("/usr/bin/x", "/a b/c"))
+    created = draft.add(draft.section("alerts"), "alert", path=draft.one("/usr/bin/x", "/a b/c"))
     if draft.likely(0.4):
-        made.set("description", draft.one(*DESCRIPTIONS))
+        created.set("description", draft.one(*DESCRIPTIONS))
     if draft.likely(0.4):
-        select = ET.SubElement(made, "select")
+        select = ET.SubElement(created, "select")
         ET.SubElement(select, draft.one("select_nodes", "select_fencing", "select_resources"))
     if draft.likely(0.5):
-        draft.set_pair(made, "meta_attributes", draft.one("timeout", "timestamp-format"), draft.one("15s", "%H:%M"))
+        draft.set_pair(created, "meta_attributes", draft.one("timeout", "timestamp-format"), draft.one("15s", "%H:%M"))
     if draft.likely(0.5):
-        draft.set_pair(made, "instance_attributes", "debug", draft.one("false", "a b"))
+        draft.set_pair(created, "instance_attributes", "debug", draft.one("false", "a b"))
     for _ in range(draft.one(0, 1, 2)):
-        recipient = draft.add(made, "recipient", value=draft.one("/var/log/x", "me@example.org", "a b"))
+        recipient = draft.add(created, "recipient", value=draft.one("/var/log/x", "me@example.org", "a b"))
         if draft.likely(0.4):
             draft.set_pair(recipient, "meta_attributes", "timeout", "15s")
 
 
-def acl(draft: MutableCib) -> None:
+def add_acl(draft: MutableCib) -> None:
     """Add an ACL role and its users."""
     section = draft.section("acls")
     role = draft.add(section, "acl_role", id=draft.new_id("role"))
@@ -601,16 +603,16 @@ def acl(draft: MutableCib) -> None:
         ET.SubElement(target, "role", {"id": role.get("id", "")})
 
 
-def description(draft: MutableCib) -> None:
+def add_description(draft: MutableCib) -> None:
     """Add descriptions, possibly identical ones."""
     kinds = ("primitive", "group", "clone", "bundle", "node", "template")
-    owners = [each for each in draft.configuration.iter() if each.tag in kinds]
+    owners = [element for element in draft.configuration.iter() if element.tag in kinds]
     text = draft.one(*DESCRIPTIONS)
     for owner in draft.some(owners) if owners else []:
         owner.set("description", text)
 
 
-def renamed(draft: MutableCib) -> None:
+def rename_resource(draft: MutableCib) -> None:
     """Give a resource an unusual name, and update the references to it."""
     ids = draft.ids()
     if not ids:
@@ -627,17 +629,21 @@ def renamed(draft: MutableCib) -> None:
                 element.set(name, value.replace(old, new, 1))
 
 
-def references(draft: MutableCib) -> None:
+def add_set_reference(draft: MutableCib) -> None:
     """Make an attribute set a reference to another."""
     for kind in draft.some(("meta_attributes", "instance_attributes", "operations")):
-        found = [each for each in draft.section("resources").iter(kind) if each.get("id") and not each.get("id-ref")]
-        primitives = [each for each in draft.resources("primitive") if each.find(kind) is None]
-        if found and primitives:
-            made = ET.Element(kind, {"id-ref": draft.one(*found).get("id", "")})
-            draft.one(*primitives).insert(0, made)
+        candidates = [
+            element
+            for element in draft.section("resources").iter(kind)
+            if element.get("id") and not element.get("id-ref")
+        ]
+        primitives = [element for element in draft.resources("primitive") if element.find(kind) is None]
+        if candidates and primitives:
+            created = ET.Element(kind, {"id-ref": draft.one(*candidates).get("id", "")})
+            draft.one(*primitives).insert(0, created)
 
 
-def ruled(draft: MutableCib) -> None:
+def add_set_rule(draft: MutableCib) -> None:
     """Give an attribute set a rule or a score."""
     owners = draft.resources("primitive")
     if owners:
@@ -653,18 +659,18 @@ def ruled(draft: MutableCib) -> None:
         draft.one(*owners).insert(0, block)
 
 
-def doubled(draft: MutableCib) -> None:
+def duplicate_resource(draft: MutableCib) -> None:
     """Duplicate a resource under new ids."""
-    tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group", "clone")]
+    tops = [element for element in draft.section("resources") if element.tag in ("primitive", "group", "clone")]
     if tops:
-        made = copy.deepcopy(draft.one(*tops))
-        for each in made.iter():
-            if each.get("id"):
-                each.set("id", draft.new_id(f"copy-{each.get('id')}"))
-        draft.section("resources").append(made)
+        created = copy.deepcopy(draft.one(*tops))
+        for element in created.iter():
+            if element.get("id"):
+                element.set("id", draft.new_id(f"copy-{element.get('id')}"))
+        draft.section("resources").append(created)
 
 
-def emptied(draft: MutableCib) -> None:
+def empty_section(draft: MutableCib) -> None:
     """Empty a section, or remove it if it is optional."""
     name = draft.one("constraints", "crm_config", "rsc_defaults", "op_defaults", "fencing-topology", "tags", "alerts")
     draft.section(name).clear()
@@ -673,8 +679,48 @@ def emptied(draft: MutableCib) -> None:
 
 
 CHANGES: tuple[Callable[[MutableCib], None], ...] = (
-    *(meta, meta, meta, meta, defaults, less, less, option, option, option, node_attribute, node_attribute, node),
-    *(utilization, parameter, operation, agent, resource, removed, removed, cloned, grouped, unwrapped, bundle, remote),
-    *(template, location, location, location, colocation, order, ticket, topology, tag, alert, acl, description),
-    *(renamed, renamed, references, ruled, doubled, emptied),
+    *(
+        set_meta,
+        set_meta,
+        set_meta,
+        set_meta,
+        set_defaults,
+        remove_pair,
+        remove_pair,
+        set_option,
+        set_option,
+        set_option,
+        set_node_attribute,
+        set_node_attribute,
+        change_node,
+    ),
+    *(
+        set_utilization,
+        set_parameter,
+        set_operation,
+        change_agent,
+        add_primitive,
+        remove_resource,
+        remove_resource,
+        clone_resource,
+        group_primitive,
+        dissolve_container,
+        add_bundle,
+        add_remote_node,
+    ),
+    *(
+        add_template,
+        add_location,
+        add_location,
+        add_location,
+        add_colocation,
+        add_order,
+        add_ticket,
+        add_topology,
+        add_tag,
+        add_alert,
+        add_acl,
+        add_description,
+    ),
+    *(rename_resource, rename_resource, add_set_reference, add_set_rule, duplicate_resource, empty_section),
 )

@@ -28,7 +28,7 @@ TRANSIENT = {
 }
 
 
-def node_state(draft: MutableCib) -> None:
+def change_node_state(draft: MutableCib) -> None:
     """Change the state of a node."""
     for state in draft.some(draft.states(), 2):
         for name in draft.some(("in_ccm", "crmd", "join", "expected", "uname", "in_ccm"), 3):
@@ -44,7 +44,7 @@ def node_state(draft: MutableCib) -> None:
             state.attrib.pop(draft.one("in_ccm", "crmd", "join", "expected"), None)
 
 
-def state_gone(draft: MutableCib) -> None:
+def remove_state(draft: MutableCib) -> None:
     """Remove a node's state, histories or attributes."""
     if states := draft.states():
         state = draft.one(*states)
@@ -55,10 +55,10 @@ def state_gone(draft: MutableCib) -> None:
             state.remove(part)
 
 
-def state_new(draft: MutableCib) -> None:
+def add_state(draft: MutableCib) -> None:
     """Add a state for a node that has none, possibly an unconfigured or remote one."""
-    known = {each.get("id") for each in draft.states()}
-    free = [each for each in draft.nodes() if each.get("id") not in known]
+    known = {state.get("id") for state in draft.states()}
+    free = [node for node in draft.nodes() if node.get("id") not in known]
     if free:
         chosen = draft.one(*free)
         attributes = {"id": chosen.get("id", ""), "uname": chosen.get("uname", "")}
@@ -70,12 +70,12 @@ def state_new(draft: MutableCib) -> None:
     ET.SubElement(draft.status, "node_state", attributes)
 
 
-def remote_state(draft: MutableCib) -> None:
+def add_remote_state(draft: MutableCib) -> None:
     """Add a state for a remote or guest node."""
-    names = [each.get("id", "") for each in draft.resources("primitive") if each.get("type") == "remote"]
+    names = [element.get("id", "") for element in draft.resources("primitive") if element.get("type") == "remote"]
     pairs = draft.section("resources").iter("nvpair")
-    names += [each.get("value", "") for each in pairs if each.get("name") == "remote-node"]
-    names = [name for name in names if name not in {each.get("id") for each in draft.states()}]
+    names += [pair.get("value", "") for pair in pairs if pair.get("name") == "remote-node"]
+    names = [name for name in names if name not in {state.get("id") for state in draft.states()}]
     if names:
         name = draft.one(*names)
         attributes = {"remote_node": "true", "id": name, "uname": name, "in_ccm": draft.one("true", "false")}
@@ -85,7 +85,7 @@ def remote_state(draft: MutableCib) -> None:
                 state.set(key, draft.one(*values))
 
 
-def transient(draft: MutableCib) -> None:
+def set_transient_attribute(draft: MutableCib) -> None:
     """Set a transient attribute."""
     for state in draft.some(draft.states(), 2):
         name = draft.one(*TRANSIENT)
@@ -99,7 +99,7 @@ def _set_transient(draft: MutableCib, state: ET.Element, name: str, value: str) 
     draft.set_pair(holder, "instance_attributes", name, value)
 
 
-def fail_count(draft: MutableCib) -> None:
+def set_fail_count(draft: MutableCib) -> None:
     """Set a fail count, with or without the time of the last failure."""
     ids = draft.ids("primitive")
     if not ids:
@@ -114,7 +114,7 @@ def fail_count(draft: MutableCib) -> None:
             _set_transient(draft, state, f"last-failure-{name}{suffix}", when)
 
 
-def result(draft: MutableCib) -> None:
+def change_result(draft: MutableCib) -> None:
     """Change the result of an operation, and possibly its transition magic."""
     for entry in draft.some(draft.operations(), 3):
         if draft.likely(0.8):
@@ -133,7 +133,7 @@ def _magic(entry: ET.Element) -> None:
     entry.set("transition-magic", f"{entry.get('op-status', '0')}:{entry.get('rc-code', '0')};{key}")
 
 
-def pending(draft: MutableCib) -> None:
+def mark_pending(draft: MutableCib) -> None:
     """Mark an operation as pending."""
     if entries := draft.operations():
         entry = draft.one(*entries)
@@ -150,7 +150,7 @@ def _task(entry: ET.Element, task: str) -> None:
         entry.set("operation_key", key.replace(f"_{old}_", f"_{task}_"))
 
 
-def otherwise(draft: MutableCib) -> None:
+def alter_operation(draft: MutableCib) -> None:
     """Change the name, interval, time or order of an operation."""
     for entry in draft.some(draft.operations(), 2):
         match draft.one("task", "interval", "time", "call", "less", "times"):
@@ -169,7 +169,7 @@ def otherwise(draft: MutableCib) -> None:
                 entry.attrib.pop(draft.one(*optional, "transition-key", "operation_key"), None)
 
 
-def entry(draft: MutableCib) -> None:
+def add_operation(draft: MutableCib) -> None:
     """Add an operation to a history."""
     if not (histories := draft.histories()):
         return
@@ -179,7 +179,7 @@ def entry(draft: MutableCib) -> None:
     id = history.get("id", "")
     key = f"{id}_{task}_{interval}"
     names = [f"{id}_last_0", f"{id}_last_failure_0", key, f"{id}_{task}_{interval}0"]
-    taken = {each.get("id") for each in history}
+    taken = {operation.get("id") for operation in history}
     free = [name for name in names if name not in taken]
     if free:
         attributes = {"id": draft.one(*free), "operation_key": key, "operation": task, "interval": interval}
@@ -190,9 +190,9 @@ def entry(draft: MutableCib) -> None:
         }
         attributes |= {"last-rc-change": str(NOW), "exec-time": "12", "queue-time": "0", "crm_feature_set": "3.16.1"}
         attributes |= {"transition-key": f"7:8:{draft.one('0', '7', '8')}:0f0f0f0f-0f0f-0f0f-0f0f-0f0f0f0f0f0f"}
-        made = ET.SubElement(history, "lrm_rsc_op", attributes)
-        _magic(made)
-        _migration(draft, made)
+        created = ET.SubElement(history, "lrm_rsc_op", attributes)
+        _magic(created)
+        _migration(draft, created)
 
 
 def _migration(draft: MutableCib, entry: ET.Element) -> None:
@@ -201,9 +201,9 @@ def _migration(draft: MutableCib, entry: ET.Element) -> None:
         entry.set("migrate_target", draft.one(*draft.names(), "nosuch"))
 
 
-def migration(draft: MutableCib) -> None:
+def add_migration(draft: MutableCib) -> None:
     """Add a completed, failed or pending live migration."""
-    states = [each for each in draft.states() if each.find("lrm/lrm_resources") is not None]
+    states = [state for state in draft.states() if state.find("lrm/lrm_resources") is not None]
     if len(states) < 2 or not (ids := draft.ids("primitive")):
         return
     id = draft.one(*ids)
@@ -211,7 +211,7 @@ def migration(draft: MutableCib) -> None:
     for state, task in ((source, "migrate_to"), (target, "migrate_from"), (source, "stop")):
         if draft.likely(0.7):
             history = _history(draft, state, id)
-            taken = {each.get("id") for each in history}
+            taken = {operation.get("id") for operation in history}
             for name in (f"{id}_last_0", f"{id}_last_failure_0", f"{id}_{task}_0"):
                 if name not in taken:
                     _migrated(draft, history, name, task, source.get("uname", ""), target.get("uname", ""))
@@ -223,10 +223,10 @@ def _migrated(draft: MutableCib, history: ET.Element, name: str, task: str, sour
     attributes = {"id": name, "operation_key": f"{history.get('id')}_{task}_0", "operation": task, "interval": "0"}
     attributes |= {"call-id": draft.one("60", "999"), "rc-code": rc, "op-status": status, "last-rc-change": str(NOW)}
     attributes |= {"transition-key": "7:8:0:0f0f0f0f-0f0f-0f0f-0f0f-0f0f0f0f0f0f"}
-    made = ET.SubElement(history, "lrm_rsc_op", attributes)
+    created = ET.SubElement(history, "lrm_rsc_op", attributes)
     if task != "stop":
-        made.attrib |= {"migrate_source": source, "migrate_target": target}
-    _magic(made)
+        created.attrib |= {"migrate_source": source, "migrate_target": target}
+    _magic(created)
 
 
 def _history(draft: MutableCib, state: ET.Element, id: str) -> ET.Element:
@@ -235,32 +235,34 @@ def _history(draft: MutableCib, state: ET.Element, id: str) -> ET.Element:
         lrm = state.find("lrm")
         lrm = ET.SubElement(state, "lrm", {"id": state.get("id", "")}) if lrm is None else lrm
         holder = ET.SubElement(lrm, "lrm_resources")
-    found = next((each for each in holder if each.get("id") == id), None)
-    if found is None:
-        primitive = next((each for each in draft.resources("primitive") if each.get("id") == id.split(":")[0]), None)
+    match = next((existing for existing in holder if existing.get("id") == id), None)
+    if match is None:
+        primitive = next(
+            (element for element in draft.resources("primitive") if element.get("id") == id.split(":")[0]), None
+        )
         attributes = {"id": id, "class": "ocf", "provider": "heartbeat", "type": "Dummy"}
         if primitive is not None and primitive.get("class"):
             attributes = {name: primitive.get(name, "") for name in ("id", "class", "type")} | {"id": id}
             if primitive.get("provider"):
                 attributes["provider"] = primitive.get("provider", "")
-        found = ET.SubElement(holder, "lrm_resource", attributes)
-    return found
+        match = ET.SubElement(holder, "lrm_resource", attributes)
+    return match
 
 
-def copied(draft: MutableCib) -> None:
+def copy_history(draft: MutableCib) -> None:
     """Copy a history to another node."""
     if (histories := draft.histories()) and (states := draft.states()):
         history, state = draft.one(*histories), draft.one(*states)
         holder = state.find("lrm/lrm_resources")
-        if holder is not None and history.get("id") not in {each.get("id") for each in holder}:
-            made = copy.deepcopy(history)
-            for each in made:
-                if each.get("on_node"):
-                    each.set("on_node", state.get("uname", ""))
-            holder.append(made)
+        if holder is not None and history.get("id") not in {existing.get("id") for existing in holder}:
+            created = copy.deepcopy(history)
+            for operation in created:
+                if operation.get("on_node"):
+                    operation.set("on_node", state.get("uname", ""))
+            holder.append(created)
 
 
-def running(draft: MutableCib) -> None:
+def record_state(draft: MutableCib) -> None:
     """Record a resource as running or stopped on a node."""
     ids = draft.ids("primitive")
     if not ids or not draft.states():
@@ -284,34 +286,34 @@ def running(draft: MutableCib) -> None:
         expected = rc if rc != "1" and rc != "5" else "0"
         attributes |= {"last-rc-change": str(NOW), "exec-time": "1", "queue-time": "0", "crm_feature_set": "3.16.1"}
         attributes |= {"transition-key": f"7:8:{expected}:0f0f0f0f-0f0f-0f0f-0f0f-0f0f0f0f0f0f"}
-        made = ET.SubElement(history, "lrm_rsc_op", attributes)
-        _magic(made)
+        created = ET.SubElement(history, "lrm_rsc_op", attributes)
+        _magic(created)
 
 
-def orphaned(draft: MutableCib) -> None:
+def add_orphan(draft: MutableCib) -> None:
     """Add a history for an unconfigured resource or instance."""
     if histories := draft.histories():
         history = draft.one(*histories)
         old = history.get("id", "")
         new = draft.one(draft.new_id("orphan"), f"{old}:{draft.one('0', '1', '5')}", old.partition(":")[0])
         holder = draft.parent(history)
-        if new in {each.get("id") for each in holder}:
+        if new in {existing.get("id") for existing in holder}:
             return
         history.set("id", new)
-        for each in history:
+        for operation in history:
             for name in ("id", "operation_key"):
-                if each.get(name, "").startswith(f"{old}_"):
-                    each.set(name, new + each.get(name, "")[len(old) :])
+                if operation.get(name, "").startswith(f"{old}_"):
+                    operation.set(name, new + operation.get(name, "")[len(old) :])
 
 
-def forgotten(draft: MutableCib) -> None:
+def remove_history(draft: MutableCib) -> None:
     """Remove a history or one of its entries."""
-    if found := [*draft.histories(), *draft.operations()]:
-        gone = draft.one(*found)
-        draft.parent(gone).remove(gone)
+    if candidates := [*draft.histories(), *draft.operations()]:
+        victim = draft.one(*candidates)
+        draft.parent(victim).remove(victim)
 
 
-def container(draft: MutableCib) -> None:
+def run_bundle(draft: MutableCib) -> None:
     """Record parts of a bundle as running."""
     bundles = draft.resources("bundle")
     if not bundles or not draft.states():
@@ -320,7 +322,7 @@ def container(draft: MutableCib) -> None:
     id = bundle.get("id", "")
     for number in range(draft.one(1, 2)):
         state = draft.one(*draft.states())
-        kind = next((each.tag for each in bundle if each.tag in ("docker", "podman", "rkt")), "docker")
+        kind = next((child.tag for child in bundle if child.tag in ("docker", "podman", "rkt")), "docker")
         parts = {
             f"{id}-{kind}-{number}": kind,
             f"{id}-{number}": "remote",
@@ -336,15 +338,15 @@ def container(draft: MutableCib) -> None:
                 rc = draft.one("0", "0", "0", "7", "1")
                 attributes = {"id": f"{name}_last_0", "operation_key": f"{name}_start_0", "operation": "start"}
                 attributes |= {"interval": "0", "call-id": "3", "rc-code": rc, "op-status": "0", "transition-key": key}
-                made = ET.SubElement(history, "lrm_rsc_op", attributes)
-                _magic(made)
+                created = ET.SubElement(history, "lrm_rsc_op", attributes)
+                _magic(created)
 
 
-def root(draft: MutableCib) -> None:
+def change_root(draft: MutableCib) -> None:
     """Change the quorum, the DC or the last-change attributes."""
     for name, values in (
         ("have-quorum", ("0", "1")),
-        ("dc-uuid", (*(each.get("id", "") for each in draft.nodes()), "nosuch")),
+        ("dc-uuid", (*(node.get("id", "") for node in draft.nodes()), "nosuch")),
         ("update-user", ("root", "hacluster", "")),
         ("update-client", ("cibadmin",)),
         ("update-origin", ("node1",)),
@@ -358,7 +360,30 @@ def root(draft: MutableCib) -> None:
 
 
 CHANGES: tuple[Callable[[MutableCib], None], ...] = (
-    *(node_state, node_state, state_gone, state_new, remote_state, transient, transient, fail_count, fail_count),
-    *(result, result, result, pending, pending, otherwise, otherwise, entry, entry, migration, migration, copied),
-    *(running, running, running, orphaned, orphaned, forgotten, container, root),
+    *(
+        change_node_state,
+        change_node_state,
+        remove_state,
+        add_state,
+        add_remote_state,
+        set_transient_attribute,
+        set_transient_attribute,
+        set_fail_count,
+        set_fail_count,
+    ),
+    *(
+        change_result,
+        change_result,
+        change_result,
+        mark_pending,
+        mark_pending,
+        alter_operation,
+        alter_operation,
+        add_operation,
+        add_operation,
+        add_migration,
+        add_migration,
+        copy_history,
+    ),
+    *(record_state, record_state, record_state, add_orphan, add_orphan, remove_history, run_bundle, change_root),
 )

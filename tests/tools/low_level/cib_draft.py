@@ -60,23 +60,23 @@ class MutableCib:
 
     def part(self, parent: ET.Element, tag: str) -> ET.Element:
         """Return the child with this tag, creating it if necessary."""
-        found = parent.find(tag)
-        return ET.SubElement(parent, tag) if found is None else found
+        match = parent.find(tag)
+        return ET.SubElement(parent, tag) if match is None else match
 
     def section(self, tag: str) -> ET.Element:
         """Return a configuration section, creating it in schema order if necessary."""
-        found = self.configuration.find(tag)
-        if found is None:
-            found = ET.SubElement(self.configuration, tag)
-        return found
+        match = self.configuration.find(tag)
+        if match is None:
+            match = ET.SubElement(self.configuration, tag)
+        return match
 
     def resources(self, *tags: str) -> list[ET.Element]:
         """Return all resources of these kinds (of every kind for none), at any depth."""
-        return [each for each in self.section("resources").iter() if each.tag in (tags or RESOURCES)]
+        return [element for element in self.section("resources").iter() if element.tag in (tags or RESOURCES)]
 
     def parent(self, element: ET.Element) -> ET.Element:
         """Return the element that holds another."""
-        return next(each for each in self.root.iter() if element in list(each))
+        return next(candidate for candidate in self.root.iter() if element in list(candidate))
 
     def nodes(self) -> list[ET.Element]:
         """Return the nodes of the configuration."""
@@ -84,7 +84,7 @@ class MutableCib:
 
     def names(self) -> list[str]:
         """Return the names of the nodes."""
-        return [each.get("uname", "") for each in self.nodes()] or ["nosuch"]
+        return [node.get("uname", "") for node in self.nodes()] or ["nosuch"]
 
     def states(self) -> list[ET.Element]:
         """Return the states of the nodes in the status section."""
@@ -100,15 +100,15 @@ class MutableCib:
 
     def ids(self, *tags: str) -> list[str]:
         """Return the ids of all resources of these kinds."""
-        return [each.get("id", "") for each in self.resources(*tags)]
+        return [element.get("id", "") for element in self.resources(*tags)]
 
     def new_id(self, stem: str = "x") -> str:
         """Return an unused id."""
-        taken = {each.get("id") for each in self.root.iter()}
+        taken = {element.get("id") for element in self.root.iter()}
         while True:
             self._counter += 1
-            if (found := f"{stem}-{self._counter}") not in taken:
-                return found
+            if (candidate := f"{stem}-{self._counter}") not in taken:
+                return candidate
 
     # making
 
@@ -121,12 +121,12 @@ class MutableCib:
 
     def set_pair(self, owner: ET.Element, tag: str, name: str, value: str) -> None:
         """Set a name/value pair in the first set of that kind of an owner; the set is made where it is absent."""
-        found = owner.find(tag)
-        if found is None or found.get("id-ref"):
-            found = ET.Element(tag, {"id": self.new_id(f"{owner.get('id') or owner.tag}-{tag}")})
-            owner.insert(0, found)
-        for pair in found.findall("nvpair"):
+        match = owner.find(tag)
+        if match is None or match.get("id-ref"):
+            match = ET.Element(tag, {"id": self.new_id(f"{owner.get('id') or owner.tag}-{tag}")})
+            owner.insert(0, match)
+        for pair in match.findall("nvpair"):
             if pair.get("name") == name:
                 pair.set("value", value)
                 return
-        self.add(found, "nvpair", name=name, value=value)
+        self.add(match, "nvpair", name=name, value=value)

@@ -70,9 +70,11 @@ class _CommandLineFuzzer:
     def _attribute(self) -> str:
         where = self.one(("-t crm_config", "", *(f"-N {self.node}{more}" for more in ("", " -l reboot", " -z"))))
         verb = self.one(("-G", "-G -q", "-D", "-G -d other", f"-v {self.one(('on', 'off', '1', 'true'))}"))
-        what = self.one((*(f"-n {name}" for name in _ATTRIBUTES), "-P o", "-P ^pin", f"-p {self.resource}", "-i id1"))
+        selector = self.one(
+            (*(f"-n {name}" for name in _ATTRIBUTES), "-P o", "-P ^pin", f"-p {self.resource}", "-i id1")
+        )
         which = self.maybe(0.15, f"-s {self.one(('nodes-1', 'set1'))}") + self.maybe(0.1, "-i id1")
-        return f"crm_attribute {what} {where} {verb}{which}{self.maybe(0.2, '--output-as=xml')}"
+        return f"crm_attribute {selector} {where} {verb}{which}{self.maybe(0.2, '--output-as=xml')}"
 
     def _other(self) -> str:
         ticket = self.one(("-r -f", "-s", "-a", "-S o -v 1", "-G o", "-D o", "-C -f", "-C", "-G granted"))

@@ -48,8 +48,8 @@ BASE = Cib.parse(
 
 def _with_value(cib: Cib, holder: Element, tag: str, set_id: str, name: str, value: str | None) -> Cib:
     if value is None:
-        found = find_pairs(holder, tag, name)
-        return delete_pair(cib, found[0]) if found else cib
+        pairs = find_pairs(holder, tag, name)
+        return delete_pair(cib, pairs[0]) if pairs else cib
     return set_pair(cib, holder, tag, name, value, set_id=set_id)[0]
 
 
@@ -96,12 +96,12 @@ class ConfigChangeFuzzer:
 
     def resource(self, cib: Cib, *tags: str) -> Element | None:
         wanted = tags or ("primitive", "group", "clone")
-        found = [each for each in cib.resources.walk() if each.tag in wanted]
-        return self.random.choice(found) if found else None
+        candidates = [element for element in cib.resources.walk() if element.tag in wanted]
+        return self.random.choice(candidates) if candidates else None
 
     def top(self, cib: Cib, *tags: str) -> Element | None:
-        found = [each for each in cib.resources.children if not tags or each.tag in tags]
-        return self.random.choice(found) if found else None
+        candidates = [element for element in cib.resources.children if not tags or element.tag in tags]
+        return self.random.choice(candidates) if candidates else None
 
     def property(self, cib: Cib) -> Cib:
         value = self.random.choice([("batch-limit", "5"), ("maintenance-mode", "true"), ("no-quorum-policy", None)])
@@ -115,7 +115,7 @@ class ConfigChangeFuzzer:
         if holder is None:
             cib = cib.with_section(Element(section))
             holder = cib.section(section)
-        set_id = next((each.id for each in holder.children), f"{section}-options")
+        set_id = next((child.id for child in holder.children), f"{section}-options")
         return _with_value(cib, holder, "meta_attributes", set_id, name, value)
 
     def node_attribute(self, cib: Cib) -> Cib:
@@ -165,7 +165,7 @@ class ConfigChangeFuzzer:
             value = "33s" if kind == "timeout" else "restart"
             return cib.edit(first, first.with_attributes({kind: value}))
         name, interval = ("monitor", "25s") if kind == "add" else ("start", "0s")
-        if any((each.get("name"), each.get("interval")) == (name, interval) for each in operations.children):
+        if any((child.get("name"), child.get("interval")) == (name, interval) for child in operations.children):
             return cib
         new = {"id": f"{element.id}-{name}-{interval}", "name": name, "interval": interval, "timeout": "9s"}
         return cib.edit(operations, operations.with_child(Element("op", new)))
@@ -193,44 +193,48 @@ class ConfigChangeFuzzer:
         element = self.top(cib)
         if element is None:
             return cib
-        ids = {each.id for each in element.walk()}
+        ids = {element.id for element in element.walk()}
         names = ("rsc", "with-rsc", "first", "then")
         kept = [
-            each
-            for each in cib.constraints.children
-            if not any(each.get(name) in ids for name in names)
-            and not any(inner.id in ids for inner in each.walk() if inner.tag == "resource_ref")
+            constraint
+            for constraint in cib.constraints.children
+            if not any(constraint.get(name) in ids for name in names)
+            and not any(inner.id in ids for inner in constraint.walk() if inner.tag == "resource_ref")
         ]
         if any(inner.id in ids for inner in cib.section("tags").walk()):
             return cib
         return cib.edit(element, None).with_section(cib.constraints.with_children(kept))
 
     def group(self, cib: Cib) -> Cib:
-        found = [each for each in cib.resources.children if each.tag == "primitive"]
-        if len(found) < 2:
+        candidates = [element for element in cib.resources.children if element.tag == "primitive"]
+        if len(candidates) < 2:
             return cib
-        chosen = self.random.sample(found, 2)
+        chosen = self.random.sample(candidates, 2)
         group = Element("group", {"id": self.new_id("group")}, tuple(chosen))
-        kept = [each for each in cib.resources.children if each not in chosen]
+        kept = [element for element in cib.resources.children if element not in chosen]
         return cib.with_section(cib.resources.with_children([*kept, group]))
 
     def clone(self, cib: Cib) -> Cib:
         chosen = self.top(cib, "primitive", "group")
-        if chosen is None or any(chosen.id in each.attributes.values() for each in cib.constraints.children):
+        if chosen is None or any(
+            chosen.id in constraint.attributes.values() for constraint in cib.constraints.children
+        ):
             return cib
         clone = Element("clone", {"id": self.new_id("clone")}, (chosen,))
-        kept = [each for each in cib.resources.children if each is not chosen]
+        kept = [element for element in cib.resources.children if element is not chosen]
         return cib.with_section(cib.resources.with_children([*kept, clone]))
 
     def dissolve(self, cib: Cib) -> Cib:
         chosen = self.top(cib, "group", "clone")
-        if chosen is None or any(chosen.id in each.attributes.values() for each in cib.constraints.children):
+        if chosen is None or any(
+            chosen.id in constraint.attributes.values() for constraint in cib.constraints.children
+        ):
             return cib
         if any(inner.id == chosen.id for part in (cib.constraints, cib.section("tags")) for inner in part.walk()):
             return cib
         children: list[Element] = []
-        for each in cib.resources.children:
-            children += each.all("primitive", "group") if each is chosen else [each]
+        for element in cib.resources.children:
+            children += element.all("primitive", "group") if element is chosen else [element]
         return cib.with_section(cib.resources.with_children(children))
 
     def _constraint(self, cib: Cib, element: Element) -> Cib:
@@ -258,21 +262,21 @@ class ConfigChangeFuzzer:
         return self._constraint(cib, Element("rsc_location", attributes))
 
     def relation(self, cib: Cib) -> Cib:
-        one, other = self.top(cib), self.top(cib)
-        if one is None or other is None or one is other:
+        first, other = self.top(cib), self.top(cib)
+        if first is None or other is None or first is other:
             return cib
         if self.random.random() < 0.5:
             score = self.random.choice(["INFINITY", "-INFINITY", "20"])
-            attributes = {"id": self.new_id("col"), "rsc": one.id, "with-rsc": other.id, "score": score}
+            attributes = {"id": self.new_id("col"), "rsc": first.id, "with-rsc": other.id, "score": score}
             return self._constraint(cib, Element("rsc_colocation", attributes))
         kind = self.random.choice(["Optional", "Mandatory", "Serialize"])
-        attributes = {"id": self.new_id("ord"), "first": one.id, "then": other.id, "kind": kind}
+        attributes = {"id": self.new_id("ord"), "first": first.id, "then": other.id, "kind": kind}
         if kind != "Serialize" and self.random.random() < 0.5:
             attributes["symmetrical"] = "false"
         return self._constraint(cib, Element("rsc_order", attributes))
 
     def sets(self, cib: Cib) -> Cib:
-        ids = [each.id for each in cib.resources.children]
+        ids = [element.id for element in cib.resources.children]
         if len(ids) < 3:
             return cib
         chosen, name = self.random.sample(ids, 3), self.new_id("set")
@@ -289,8 +293,8 @@ class ConfigChangeFuzzer:
         return cib.edit(self.random.choice(cib.constraints.children), None)
 
     def clear(self, cib: Cib) -> Cib:
-        made = [each for each in cib.constraints.children if each.id.startswith("cli-")]
-        return cib.edit(self.random.choice(made), None) if made else cib
+        cli_constraints = [constraint for constraint in cib.constraints.children if constraint.id.startswith("cli-")]
+        return cib.edit(self.random.choice(cli_constraints), None) if cli_constraints else cib
 
     def tag(self, cib: Cib) -> Cib:
         element = self.top(cib)

@@ -40,7 +40,7 @@ def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
         encoding="utf-8"
     )
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
-    world = after(servers(), lambda stage: [deed(stage) for deed in off])
+    world = after(servers(), lambda stage: [step(stage) for step in off])
     answer = say(world, "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded.partition("\n[exit")[0])
     assert answer.exit == 2
@@ -76,14 +76,14 @@ def test_cfgtool_lists_nodes_without_knet() -> None:
     head = "Local node ID 3232235721, transport udp\n"
     link = "LINK ID 0 \n\taddr\t= 192.168.0.202\n"
     lines = "\tstatus:\n\t\tnodeid: 3232235721:\tlocalhost\n\t\tnodeid: 3232235722:\t"
-    whole, alone = servers(), after(servers(), fault("power-off", node="node2"))
-    assert say(whole, "corosync-cfgtool -s").stdout == head + link + lines + "connected\n"
+    complete, alone = servers(), after(servers(), fault("power-off", node="node2"))
+    assert say(complete, "corosync-cfgtool -s").stdout == head + link + lines + "connected\n"
     assert say(alone, "corosync-cfgtool -s").stdout == head + link + lines + "disconnected\n"
-    assert say(whole, "corosync-cfgtool -b -s").stdout == head + link + "\tstatus\t= n3\n"
+    assert say(complete, "corosync-cfgtool -b -s").stdout == head + link + "\tstatus\t= n3\n"
     shown = "nodeid: 3232235722 reachable\n   LINK: 0  (192.168.0.202) enabled connected mtu: 1410\n\n"
-    assert say(whole, "corosync-cfgtool -n").stdout == head + shown
+    assert say(complete, "corosync-cfgtool -n").stdout == head + shown
     assert say(alone, "corosync-cfgtool -n").stdout == head
-    assert say(whole, "corosync-cmapctl -g nodelist.local_node_pos", "node2").stdout.endswith("= 1\n")
+    assert say(complete, "corosync-cmapctl -g nodelist.local_node_pos", "node2").stdout.endswith("= 1\n")
 
 
 def test_cmapctl_counts_joins_and_remembers_who_left() -> None:

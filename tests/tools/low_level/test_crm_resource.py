@@ -135,7 +135,7 @@ def test_promoted_role_name_per_dialect() -> None:
     roles = {}
     for dialect in Dialect:
         after = run("crm_resource -B -r web -N node2 --promoted", tutorial_cib(), dialect).cib
-        roles[dialect] = [each.get("role") for each in after.walk() if each.tag == "rsc_location"]
+        roles[dialect] = [element.get("role") for element in after.walk() if element.tag == "rsc_location"]
     assert roles == {Dialect.V1_1: ["Master"], Dialect.V2_1: ["Promoted"], Dialect.V3_0: ["Promoted"]}
 
 
@@ -193,13 +193,13 @@ def test_nodes_come_in_the_order_of_the_real_hash_table(ids: list[str], order: l
 
 def test_running_on_names_nodes() -> None:
     cib = Cib.parse(tutorial_cib())
-    found = [find_active_nodes(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
-    assert found == [["node1"], ["node2", "node1"], []]
+    nodes = [find_active_nodes(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
+    assert nodes == [["node1"], ["node2", "node1"], []]
 
 
 def test_move_removes_only_the_ban_on_its_target() -> None:
     cluster = FakeLiveCluster(tutorial_cib())
     for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
         assert run(f"crm_resource -r web {options}", cluster).status == 0
-    ids = {each.id for each in cluster.query().constraints.children if each.id.startswith("cli-")}
+    ids = {constraint.id for constraint in cluster.query().constraints.children if constraint.id.startswith("cli-")}
     assert ids == {"cli-ban-web-on-node1", "cli-prefer-web"}

@@ -72,8 +72,8 @@ def test_cluster_detects_manual_actions() -> None:
 
 def test_force_start_ignores_active_instance_elsewhere() -> None:
     session = Session("tutorial")
-    said = session.run("node2", "crm_resource --force-start -r httpd").stdout
-    assert said == "Operation force-start for httpd (ocf:heartbeat:apache) returned 0 (ok)\n"
+    result = session.run("node2", "crm_resource --force-start -r httpd").stdout
+    assert result == "Operation force-start for httpd (ocf:heartbeat:apache) returned 0 (ok)\n"
     assert session.world.machines["node2"].processes.find_by_name("httpd")
 
 

@@ -91,12 +91,12 @@ def test_non_cib_input_is_rejected():
 @pytest.mark.unpublished
 def test_no_configuration_of_the_suite_is_refused_wrongly():
     """These are all accepted by the real program."""
-    wrong = []
+    mismatches = []
     for path in list_recordings("peer", "xml/*.xml")[::5]:
         lines, _ = verify_configuration(Cib.parse(path.read_text(encoding="utf-8")), Dialect.V2_1)
         if any("did not pass schema" in line for line in lines):
-            wrong.append((path.stem, lines))
-    assert wrong == []
+            mismatches.append((path.stem, lines))
+    assert mismatches == []
 
 
 def test_crm_verify_snapshot(snapshot: DigestFile) -> None:

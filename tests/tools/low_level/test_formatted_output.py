@@ -44,9 +44,9 @@ def faults(texts: list[str]) -> list[str]:
     require_program("crm")  # which brings the library that can check
     command = ["/usr/bin/python3", "-c", CHECKER, str(SCHEMA)]
     done = subprocess.run(command, input=json.dumps(texts), capture_output=True, text=True, check=True)
-    found = json.loads(done.stdout)
-    assert isinstance(found, list)
-    return found
+    errors = json.loads(done.stdout)
+    assert isinstance(errors, list)
+    return errors
 
 
 def documents(session: Session, *lines: str) -> list[str]:
@@ -58,8 +58,8 @@ def documents(session: Session, *lines: str) -> list[str]:
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (cluster, FENCING)])
 def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
     """crmadmin -N is exempt, because the real tool violates the schema too."""
-    found = faults(documents(make(), *lines))
-    assert [(line, fault) for line, fault in zip(lines, found, strict=True) if fault] == []
+    errors = faults(documents(make(), *lines))
+    assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
 
 
 def test_fencing_history_xml() -> None:

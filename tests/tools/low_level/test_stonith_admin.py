@@ -45,8 +45,8 @@ def test_fencing_history() -> None:
 
 def section(screen: str, title: str) -> list[str]:
     """Return the lines of one section of crm_mon."""
-    found = [part for part in screen.split("\n\n") if part.startswith(title)]
-    return found[0].splitlines()[1:] if found else []
+    parts = [part for part in screen.split("\n\n") if part.startswith(title)]
+    return parts[0].splitlines()[1:] if parts else []
 
 
 def test_crm_mon_shows_what_is_pending_and_with_m_what_was_done() -> None:

@@ -14,7 +14,7 @@ from tests.support.digest_file import DigestFile
 from tests.tools.low_level.command_fuzzer import draw
 from tests.tools.low_level.tool_differences import DIFFERENCES, ToolOutcome, accepted
 from tests.tools.low_level.tool_sequences import sequences
-from tests.tools.runner import ENVIRONMENT, FILES, PATH, SimulatedTools, document, level
+from tests.tools.runner import ENVIRONMENT, FILES, PATH, SimulatedTools, document, normalize_output
 
 SEQUENCES = sequences()
 DRAWN = int(os.environ.get("HASIM_EXAMPLES", "40"))
@@ -27,7 +27,10 @@ def real(folder: Path, line: str) -> ToolOutcome:
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
     done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
     return ToolOutcome(
-        done.returncode, level(done.stdout), level(done.stderr), document(file.read_text(encoding="utf-8"))
+        done.returncode,
+        normalize_output(done.stdout),
+        normalize_output(done.stderr),
+        document(file.read_text(encoding="utf-8")),
     )
 
 
@@ -37,10 +40,10 @@ def play(sequence: list[str], tmp_path: Path) -> None:
         (tmp_path / name).write_text(text, encoding="utf-8")
     ours = SimulatedTools(tmp_path)
     for line in sequence:
-        theirs, mine = real(tmp_path, line), ours.run(line)
-        for part in sorted(theirs.differing(mine) - accepted(line, theirs)):
-            assert (line, getattr(mine, part)) == (line, getattr(theirs, part)), part
-        if theirs.differing(mine) & {"cib"}:
+        theirs, simulated = real(tmp_path, line), ours.run(line)
+        for part in sorted(theirs.differing(simulated) - accepted(line, theirs)):
+            assert (line, getattr(simulated, part)) == (line, getattr(theirs, part)), part
+        if theirs.differing(simulated) & {"cib"}:
             break  # from here on the two work on different CIBs
 
 

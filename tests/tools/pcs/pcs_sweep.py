@@ -21,19 +21,22 @@ _CANNOT = ("Traceback", "Application of update diff", "validation of configurati
 _LENGTH = 7
 
 
-def difference(theirs: PcsOutput, mine: PcsOutput) -> str:
+def difference(theirs: PcsOutput, simulated: PcsOutput) -> str:
     """Describe the difference between two results in a few lines; empty if there is none."""
-    one, other = (
-        "\n".join([str(each.status), each.out, each.err, write_xml(each.configuration)]) for each in (theirs, mine)
+    expected, other = (
+        "\n".join([str(output.status), output.out, output.err, write_xml(output.configuration)])
+        for output in (theirs, simulated)
     )
     if (theirs.status, theirs.out, theirs.err, theirs.configuration) == (
-        mine.status,
-        mine.out,
-        mine.err,
-        mine.configuration,
+        simulated.status,
+        simulated.out,
+        simulated.err,
+        simulated.configuration,
     ):
         return ""
-    return "\n".join(list(unified_diff(one.split("\n"), other.split("\n"), "real", "hasim", lineterm="", n=0))[:12])
+    return "\n".join(
+        list(unified_diff(expected.split("\n"), other.split("\n"), "real", "hasim", lineterm="", n=0))[:12]
+    )
 
 
 def play(real: RealPcs, path: Path, seed: int) -> str:
@@ -43,14 +46,14 @@ def play(real: RealPcs, path: Path, seed: int) -> str:
     files = MemoryFiles({"/cib.xml": cib})
     for line in generate_sequence(seed, cib, _LENGTH):
         theirs = real.run(line)
-        if theirs.status > 2 or any(each in theirs.err for each in _CANNOT):
+        if theirs.status > 2 or any(phrase in theirs.err for phrase in _CANNOT):
             return ""
         try:
-            found = difference(theirs, run_simulated(files, line))
+            mismatch = difference(theirs, run_simulated(files, line))
         except Unsupported:
             return ""
-        if found:
-            return f"{path.name} (seed {seed}): pcs {line}\n{found}"
+        if mismatch:
+            return f"{path.name} (seed {seed}): pcs {line}\n{mismatch}"
     return ""
 
 
@@ -59,14 +62,14 @@ def main(folder: str, sequences: int = 100, seed: int = 0) -> int:
     real = RealPcs(Path(tempfile.mkdtemp()))
     paths, different = sorted(Path(folder).glob("*.xml")), 0
     for number in range(seed, seed + sequences):
-        found = play(real, paths[number % len(paths)], number)
-        if found:
+        mismatch = play(real, paths[number % len(paths)], number)
+        if mismatch:
             different += 1
-            print(found, end="\n\n", flush=True)
+            print(mismatch, end="\n\n", flush=True)
     real.close()
     print(f"{sequences} sequences, {different} differ")
     return different
 
 
 if __name__ == "__main__":
-    sys.exit(bool(main(sys.argv[1], *(int(each) for each in sys.argv[2:4]))))
+    sys.exit(bool(main(sys.argv[1], *(int(argument) for argument in sys.argv[2:4]))))

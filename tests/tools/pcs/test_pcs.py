@@ -104,7 +104,7 @@ def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> Non
         ("pcs resource move web --pro", {"--promoted"}),
         ("pcs resource move we", {"web", "web_location"}),
     ]:
-        assert {each.text for each in complete(line, len(line), scene)[1]} == wanted, line
+        assert {completion.text for completion in complete(line, len(line), scene)[1]} == wanted, line
     assert "move <resource id> [<node>]" in get_help_at("pcs resource move", 17, scene)
 
 

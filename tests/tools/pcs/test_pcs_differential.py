@@ -31,10 +31,10 @@ def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
     real.begin(cib)
     files = MemoryFiles({"/cib.xml": cib})
     for line in lines:
-        theirs, mine = real.run(line), run_simulated(files, line)
-        assert (mine.status, mine.out, mine.err) == (theirs.status, theirs.out, theirs.err), line
-        assert mine.configuration == theirs.configuration, line
-        assert mine.corosync == theirs.corosync, line
+        theirs, simulated = real.run(line), run_simulated(files, line)
+        assert (simulated.status, simulated.out, simulated.err) == (theirs.status, theirs.out, theirs.err), line
+        assert simulated.configuration == theirs.configuration, line
+        assert simulated.corosync == theirs.corosync, line
 
 
 @pytest.mark.differential

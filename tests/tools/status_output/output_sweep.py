@@ -43,22 +43,22 @@ class OutputMismatch:
 
 @cache
 def _sources() -> list[Path]:
-    own = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
-    return [*own, *list_recordings("peer", "xml/*.xml")]
+    corpus = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
+    return [*corpus, *list_recordings("peer", "xml/*.xml")]
 
 
 @cache
 def _drawn() -> list[str]:
-    found: list[str] = []
+    documents: list[str] = []
 
     @hypothesis.seed(0)
     @settings(make_settings(100), phases=(Phase.generate,))
     @given(clusters())
     def collect(cib: Cib) -> None:
-        found.append(cib.text())
+        documents.append(cib.text())
 
     collect()
-    return found
+    return documents
 
 
 def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
@@ -78,13 +78,13 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
 def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[OutputMismatch]:
     """Return the differences for a seed's CIB, unless that violates its schema."""
     source, text = changed_cib(seed, drawn=drawn)
-    for found in compare_calls(text, (CrmCall(("configure", "show")),), folder):
-        if "does not conform" in found.theirs.stderr:
+    for comparison in compare_calls(text, (CrmCall(("configure", "show")),), folder):
+        if "does not conform" in comparison.theirs.stderr:
             return
-        if has_crashed(found.theirs):
-            assert find_crash_site(found.theirs), found.theirs.stderr
-        elif not found.is_identical:
-            yield OutputMismatch(source, seed, "crm configure show", str(found))
+        if has_crashed(comparison.theirs):
+            assert find_crash_site(comparison.theirs), comparison.theirs.stderr
+        elif not comparison.is_identical:
+            yield OutputMismatch(source, seed, "crm configure show", str(comparison))
     path = folder / "cib.xml"
     path.write_text(text, encoding="utf-8")
     for way in ("-1rAf", *random.Random(seed).sample(WAYS, 2)):
@@ -103,9 +103,9 @@ def main() -> None:
     total = 0
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(options.seed, options.seed + options.count):
-            for found in differences(seed, Path(folder), drawn=options.drawn):
+            for mismatch in differences(seed, Path(folder), drawn=options.drawn):
                 total += 1
-                print(found, flush=True)
+                print(mismatch, flush=True)
     print(f"{options.count} CIBs, {total} differences")
 
 

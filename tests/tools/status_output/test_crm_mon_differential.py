@@ -23,8 +23,8 @@ def choose_cibs(way: str) -> list[Path]:
 def _compare(path: Path, way: str, turn: int) -> str:
     """Return what differs, empty for nothing."""
     line = named(way, path.read_text(encoding="utf-8"), turn)
-    found = screen_difference(path, line)
-    return f"crm_mon {line} on {path.name}\n{found}" if found else ""
+    mismatch = screen_difference(path, line)
+    return f"crm_mon {line} on {path.name}\n{mismatch}" if mismatch else ""
 
 
 @pytest.mark.differential
@@ -32,7 +32,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 def test_the_projects_own_clusters(way: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""
     chosen = choose_cibs(way)
-    assert [found for turn, path in enumerate(chosen) if (found := _compare(path, way, turn))] == []
+    assert [mismatch for turn, path in enumerate(chosen) if (mismatch := _compare(path, way, turn))] == []
 
 
 @pytest.mark.differential
@@ -42,8 +42,8 @@ def test_changed_clusters(first: int, tmp_path: Path) -> None:
     """`python -m tests.tools.status_output.output_sweep` runs more of these random clusters."""
     require_program("crm")
     require_program("crm_mon")
-    found = [each for seed in range(first, first + 10) for each in differences(seed, tmp_path)]
-    assert "\n".join(map(str, found)) == ""
+    mismatches = [mismatch for seed in range(first, first + 10) for mismatch in differences(seed, tmp_path)]
+    assert "\n".join(map(str, mismatches)) == ""
 
 
 @pytest.mark.differential
@@ -54,7 +54,7 @@ def test_recorded_clusters(way: str) -> None:
     """Each option set is tried on a different twentieth of the large and unusual clusters."""
     number = WAYS.index(way)
     chosen = PEERS[number % 20 :: 20]
-    assert [found for turn, path in enumerate(chosen, number) if (found := _compare(path, way, turn))] == []
+    assert [mismatch for turn, path in enumerate(chosen, number) if (mismatch := _compare(path, way, turn))] == []
 
 
 def test_crm_mon_snapshot(snapshot: DigestFile) -> None:

@@ -159,8 +159,8 @@ def test_the_decisions_of_a_real_cluster(case: Path) -> None:
     recorded = case.with_name(case.stem + ".simulate.txt").read_text(encoding="utf-8").splitlines()
     words = ("Resource action:", "Pseudo action:", "Cluster action:", "Fencing ")
     expected = [" ".join(line.split()) for line in recorded if line.strip().startswith(words)]
-    found = (line.strip().removeprefix("* ") for line in simulate("-x", str(case), "-S").splitlines())
-    assert [" ".join(line.split()) for line in found if line.startswith(words)] == expected
+    lines = (line.strip().removeprefix("* ") for line in simulate("-x", str(case), "-S").splitlines())
+    assert [" ".join(line.split()) for line in lines if line.startswith(words)] == expected
 
 
 def test_profile_reports_time_per_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

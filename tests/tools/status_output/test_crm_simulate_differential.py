@@ -21,7 +21,7 @@ from hasim.cib import Element, parse_xml
 from tests.support import oracle_cache, require_program, require_shared
 from tests.support.digest_file import DigestFile
 from tests.tools.low_level import tool_sequences
-from tests.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, level
+from tests.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, normalize_output
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}
 PAIRS = {f"status-1-{short}": f"status-1-{name}-httpd.monitor_10000" for short, name in SHORT.items()}
@@ -64,14 +64,14 @@ def content(text: str | None) -> object:
     root = parse_xml(text)
     if root.tag == "transition_graph":
         return Counter(synapse for each in root.all("synapse") for synapse in synapses(each))
-    return Counter((each.tag, *sorted(each.attributes.items())) for each in root.walk())
+    return Counter((element.tag, *sorted(element.attributes.items())) for element in root.walk())
 
 
 def synapses(synapse: Element) -> Iterator[object]:
     """Return the actions of each synapse with their attributes and the ids of their inputs."""
-    inputs = sorted(each.id for trigger in synapse.walk() if trigger.tag == "trigger" for each in trigger.children)
-    for action in (each for actions in synapse.all("action_set") for each in actions.children):
-        below = [(each.tag, *sorted(each.attributes.items())) for each in action.children]
+    inputs = sorted(child.id for trigger in synapse.walk() if trigger.tag == "trigger" for child in trigger.children)
+    for action in (child for actions in synapse.all("action_set") for child in actions.children):
+        below = [(child.tag, *sorted(child.attributes.items())) for child in action.children]
         yield action.tag, tuple(sorted(action.attributes.items())), tuple(below), synapse.get("priority"), tuple(inputs)
 
 
@@ -112,7 +112,7 @@ def document(text: str) -> str:
 
     It writes "value++" into the CIB and counts it later; a fatal failure counts as one.
     """
-    text = re.sub(r'(inject_attr name="fail-count-[^"]*" value=")[^"]*', r"\1COUNT", level(text))
+    text = re.sub(r'(inject_attr name="fail-count-[^"]*" value=")[^"]*', r"\1COUNT", normalize_output(text))
     text = re.sub(r'(inject_attr name="last-failure-[^"]*" value=")[^"]*', r"\1NOW", text)
     text = re.sub(rf'(last-failure=")[^"]* {datetime.now().year}"', r'\1NOW"', text)
     text = re.sub(r'(fail-count=")(1|2|1000000)(" last-failure=")[^"]*', r"\1FATAL\3", text)
@@ -131,10 +131,10 @@ ONLY_SCORES = ("-s", "-U", "-d")
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("change", [each for each in CHANGES if each not in ONLY_SCORES])
+@pytest.mark.parametrize("change", [change for change in CHANGES if change not in ONLY_SCORES])
 def test_xml_output_matches_real_tool(change: str, tmp_path: Path) -> None:
-    theirs, mine = both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
-    assert mine == theirs
+    theirs, simulated = both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
+    assert simulated == theirs
 
 
 CASES = (
@@ -148,15 +148,17 @@ CASES = (
 @pytest.mark.parametrize("name", CASES)
 def test_regression_case_xml_matches_real_tool(name: str, tmp_path: Path) -> None:
     text = require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
-    theirs, mine = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
-    assert mine == theirs
+    theirs, simulated = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
+    assert simulated == theirs
 
 
 def told(text: str) -> Counter[tuple[str, ...]]:
     """Return the resources and nodes that appear in the scores."""
     names = ("id", "resource", "node", "comment")
-    found = (each for each in parse_xml(text).walk() if each.tag in ("node_weight", "promotion_score", *AMOUNTS))
-    return Counter((each.tag, *(each.get(name) or "" for name in names)) for each in found)
+    elements = (
+        element for element in parse_xml(text).walk() if element.tag in ("node_weight", "promotion_score", *AMOUNTS)
+    )
+    return Counter((element.tag, *(element.get(name) or "" for name in names)) for element in elements)
 
 
 AMOUNTS = ("capacity", "utilization")
@@ -165,8 +167,8 @@ AMOUNTS = ("capacity", "utilization")
 @pytest.mark.differential
 @pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
 def test_scores_cover_the_same_resources_and_nodes(options: str, tmp_path: Path) -> None:
-    theirs, mine = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
-    assert (mine[0], told(mine[1])) == (theirs[0], told(theirs[1]))
+    theirs, simulated = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
+    assert (simulated[0], told(simulated[1])) == (theirs[0], told(theirs[1]))
 
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])
@@ -185,8 +187,8 @@ def test_quorum_has_its_effect_though_2_1_5_forgets_it() -> None:
 
 def test_output_redirection() -> None:
     ours = SimulatedTools()
-    said = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
-    assert (said.status, said.out) == (0, "")
+    result = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
+    assert (result.status, result.out) == (0, "")
     assert "Current cluster status" in ours.files.read(f"{HOME}/said.txt")
 
 
