@@ -50,7 +50,7 @@ def test_board_does_not_reveal_setup(name: str) -> None:
         board.controller.reset,
         board.controller.split_last_wait,
         lambda: board.controller.seek(-1),
-        lambda: board.controller.seek_notable(forth=False),
+        lambda: board.controller.seek_notable(forward=False),
     ):
         back()
         assert board.session.world is start
