@@ -10,28 +10,78 @@ from typing import Final
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import has_fencing
-from hasim.analysis.mitigations import (
-    STOP_WITHOUT_QUORUM,
-    add_fencing,
-    add_fencing_and_quorum_policy,
-    add_quorum_device,
-    run_commands,
-)
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_subject
-from hasim.explain.resource import explain_resource as why_in
+from hasim.explain.resource import explain_resource
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.shell_quoting import quote_command
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.cluster_status import get_current_cib, read_statuses
-from hasim.pacemaker.cluster_status import get_node_cib as cib_of
+from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, read_statuses
+from hasim.pacemaker.corosync.conf import PATH
+from hasim.pacemaker.fencing.hardware import POWER_SWITCH
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.services import Service, find_services
 from hasim.pacemaker.world import World
+from hasim.session.sandbox import Sandbox
+from hasim.session.scenarios.options import QNETD_ADDRESS
+
+FENCE_DEVICE_ID: Final = "check-fencing"
+STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
+QUORUM_DEVICE: Final = f"""\
+quorum {{
+        provider: corosync_votequorum
+        device {{
+                model: net
+                votes: 1
+                net {{
+                        host: {QNETD_ADDRESS}
+                        algorithm: ffsplit
+                }}
+        }}
+}}
+"""
+
+
+def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
+    """Run (node, command) pairs, settling after each; "" stands for any member. Return None if one fails."""
+    sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
+    for node, line in lines:
+        if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
+            return None
+        sandbox.settle()
+    return sandbox.world
+
+
+def add_fencing(world: World) -> World | None:
+    """Enable fencing with a power switch that controls every node."""
+    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={POWER_SWITCH} username=check"
+    return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
+
+
+def add_fencing_and_quorum_policy(world: World) -> World | None:
+    """Enable fencing, and keep a node that boots without quorum from fencing the others."""
+    fenced = add_fencing(world)
+    return run_commands(fenced, [("", STOP_WITHOUT_QUORUM)]) if fenced is not None else None
+
+
+def add_quorum_device(world: World) -> World | None:
+    """Add a quorum device. Return None unless the cluster is running on all nodes."""
+    if len(read_statuses(world)) < len(world.nodes):
+        return None
+    files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
+    sandbox = Sandbox(world)
+    succeeded = sandbox.apply(
+        *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
+        *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
+        *({"at": name, "run": "systemctl start corosync pacemaker"} for name in world.nodes),
+        {"settle": True},
+    )
+    return sandbox.world if succeeded else None
+
 
 WorldSequence = tuple[World, ...]
 MAX_REMEDIES: Final = 3
@@ -175,12 +225,12 @@ def _explain_resource(world: World, name: str, lang: str) -> Explanation:
     """Explain a resource from the first node that clients can reach. Raise KeyError if there is none."""
     members, cut_off = list(read_statuses(world)), world.network.unplugged
     reachable = next((node for node in members if node not in cut_off), "")
-    cib = cib_of(world, reachable) if reachable else None
+    cib = get_node_cib(world, reachable) if reachable else None
     if cib is None or reachable == members[0]:
         return explain_subject(world, world.records, name, lang)
     hidden = {node: replace(stack, cib=None) for node, stack in world.stacks.items() if node in cut_off}
     facts = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
-    return why_in(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
+    return explain_resource(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:

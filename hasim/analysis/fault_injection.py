@@ -1,15 +1,15 @@
-"""Inject one disturbance into a world and measure its effect on each service."""
+"""Inject one disturbance into a world, measure its effect on each service, and detect endless recovery."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import partial
 from typing import Final
 
 from hasim.analysis.faults import Disturbance, build_inputs
-from hasim.analysis.livelock import LivelockDetector
+from hasim.analysis.state_key import compute_state_key
 from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
@@ -18,6 +18,43 @@ from hasim.pacemaker.services import PartKind, Service, ServiceMonitor, ServiceS
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
+
+WARMUP_TRANSITIONS: Final = 5
+"""Number of initial transitions that count as normal recovery."""
+
+
+class LivelockDetector:
+    """Watch a simulation for repeated states."""
+
+    def __init__(self) -> None:
+        self.start_ms: int | None = None
+        """The start of the detected livelock, if any."""
+        self._record_count = 0
+        self._transition_count = 0
+        self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}
+
+    def detect(self, stage: MutableCluster) -> bool:
+        """Return whether the cluster has returned to an earlier state."""
+        new = stage.records[self._record_count :]
+        self._record_count = len(stage.records)
+        transitions = sum(isinstance(record, TransitionRecord) for record in new)
+        self._transition_count += transitions
+        if transitions and self._transition_count > WARMUP_TRANSITIONS:
+            awaited, key = stage.get_pending_ids(), (compute_state_key(stage), tuple(_iter_retry_counters(stage)))
+            time, awaited_before = self._visited.setdefault(key, (stage.time, awaited))
+            if time < stage.time and not awaited_before & awaited:
+                self.start_ms = time
+        return self.start_ms is not None
+
+
+def _iter_retry_counters(stage: MutableCluster) -> Iterator[Hashable]:
+    """Yield the counters of failed fencing attempts and daemon respawns."""
+    for stack in stage.stacks.values():
+        if stack.controller is not None:
+            yield frozenset(stack.controller.fence_failures.items())
+        if stack.launcher is not None:
+            yield frozenset(stack.launcher.respawns.items())
+
 
 IDLE_THRESHOLD_MS: Final = 240_000
 """An unsettled cluster without activity for this long is only waiting for a slow monitor."""

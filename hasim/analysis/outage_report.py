@@ -10,10 +10,9 @@ from typing import Final
 
 from hasim.analysis.advisories import ConfigAdvisory
 from hasim.analysis.diagnosis import Diagnosis, diagnose_inactive
-from hasim.analysis.failover_table import FailoverRow, similarity_key
+from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.outage_search import OutageFinding, OutageSearch
-from hasim.analysis.static_failover import build_static_table, map_service_primitives
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig

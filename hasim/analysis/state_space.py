@@ -15,8 +15,7 @@ from typing import Final, Protocol, TypeVar
 
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
-from hasim.analysis.node_symmetry import drop_symmetric_events, group_symmetric_nodes
-from hasim.analysis.state_key import compute_state_key
+from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
 from hasim.pacemaker.http_client import stop_client
 from hasim.pacemaker.services import Service, find_services
 from hasim.pacemaker.world import World

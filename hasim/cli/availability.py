@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from argparse import ArgumentTypeError, Namespace
 
+from hasim.analysis.availability.estimate import SETTINGS
 from hasim.analysis.availability.failure_rates import FailureRates, parse_rates
 from hasim.analysis.availability.report import (
     AvailabilityOptions,
@@ -12,7 +13,6 @@ from hasim.analysis.availability.report import (
     format_json,
     format_text,
 )
-from hasim.analysis.availability.sensitivity import SETTINGS
 from hasim.cli.arguments import ArgumentParser, make_number_type
 from hasim.cli.console import (
     Deadline,

@@ -12,7 +12,7 @@ from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.world import World
 from hasim.session import Session, SessionError
 from hasim.session.inputs import FORMAT_VERSION
-from hasim.session.setup_steps import SETUP_KEY
+from hasim.session.steps import SETUP_KEY
 
 Inputs = tuple[Mapping[str, Any], ...]
 """Session inputs in file format, such as ``{"at": "node1", "run": "..."}`` or ``{"settle": True}``."""

@@ -10,7 +10,7 @@ from typing import Final
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
 from hasim.session import Session
-from hasim.views.formatting import format_fail_count
+from hasim.views.labels import format_fail_count
 
 NOWHERE: Final = "nowhere"
 SEVERAL: Final = "several"

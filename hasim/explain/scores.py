@@ -8,7 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.cib.score import format_score
-from hasim.explain.wording import describe_reason as told_reason
+from hasim.explain.wording import describe_reason
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.pacemaker.scheduler import Decision, schedule
@@ -284,7 +284,9 @@ class PlannedAction:
     def describe(self, lang: str = "en") -> str:
         """Return a one-line description."""
         parts = [translate("why.action", lang, action=self.name, node=self.node)]
-        parts += [translate("why.action.reason", lang, reason=told_reason(self.reason, lang))] if self.reason else []
+        parts += (
+            [translate("why.action.reason", lang, reason=describe_reason(self.reason, lang))] if self.reason else []
+        )
         parts += (
             [translate("why.action.waits", lang, actions=format_list(list(self.waits_for), lang))]
             if self.waits_for

@@ -14,6 +14,7 @@ from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
+from hasim.importers.cib_xml import recompute_digests
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
 from hasim.importers.import_notes import (
@@ -24,7 +25,6 @@ from hasim.importers.import_notes import (
     iter_static_notes,
     iter_status_notes,
 )
-from hasim.importers.operation_digests import recompute_digests
 from hasim.importers.scheduler_forecast import (
     SchedulerForecast,
     forecast_transition,

@@ -10,7 +10,7 @@ from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE
 from hasim.lab.magics.shell import register_magics
-from hasim.lab.model.autosave_path import choose_autosave_path
+from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows
 from hasim.lab.notebook import display_output, find_variable_name, rebind_variables

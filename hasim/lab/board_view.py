@@ -14,17 +14,15 @@ from hasim.lab.notebook import CELL, get_cell_id
 from hasim.lab.panels.advanced_controls import AdvancedControls
 from hasim.lab.panels.drawer import PanelDrawer
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, SEARCH_KEY, handle_key
-from hasim.lab.widgets.autosave_bar import AutosaveBar
 from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.explanation_card import ExplanationCard
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
-from hasim.lab.widgets.lecture_bar import LectureBar
 from hasim.lab.widgets.outage_search import OutageSearchControl
-from hasim.lab.widgets.toolbar import Toolbar
+from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
 from hasim.session.autosave_journal import has_same_start
-from hasim.views.selection import Selection
+from hasim.views.cluster import Selection
 
 
 class BoardView:

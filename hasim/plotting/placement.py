@@ -38,11 +38,10 @@ from hasim.plotting._placement_layout import (
     PlacementLayout,
 )
 from hasim.views.alt_text import describe_placement
-from hasim.views.cluster import ABSENT_STATES, NodeView
+from hasim.views.cluster import ABSENT_STATES, NodeView, Selection
 from hasim.views.collect import ViewSource, build_cluster_view
 from hasim.views.palette import DARK
 from hasim.views.placement import build_placement_graph
-from hasim.views.selection import Selection
 from hasim.views.source import get_language
 
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 140

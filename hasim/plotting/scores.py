@@ -15,9 +15,8 @@ from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
-from hasim.views.scheduler_input import SchedulerSource
 from hasim.views.scores import ScoreMatrix, build_score_matrix
-from hasim.views.source import get_language
+from hasim.views.source import SchedulerSource, get_language
 
 MAX_RESOURCES: Final = 30
 MAX_NODES: Final = 16

@@ -17,16 +17,8 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import display_text
 from hasim.linux.execution_budget import BudgetExceeded, limit_execution, spend
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker import MutableCluster, World
-from hasim.pacemaker.cluster_status import (
-    ClusterStatus,
-    compute_fingerprint,
-    find_running,
-    get_node_cib,
-    read_status,
-    read_statuses,
-    unpack_cached,
-)
+from hasim.pacemaker import MutableCluster, World, cluster_status
+from hasim.pacemaker.cluster_status import ClusterStatus
 from hasim.pacemaker.event_text import describe_record
 from hasim.pacemaker.kill import index_resources
 from hasim.session.dataframes import build_frame
@@ -46,9 +38,8 @@ from hasim.session.inputs import (
     parse_session_file,
 )
 from hasim.session.scenarios import build_initial_world
-from hasim.session.setup_steps import run_setup_steps
 from hasim.session.share_link import decode_link, encode_link
-from hasim.session.steps import Step, count_joined, find_last_group, run_step
+from hasim.session.steps import Step, count_joined, find_last_group, run_setup_steps, run_step
 from hasim.session.storage import get_storage
 from hasim.session.verbs import VerbMixin
 from hasim.tools.shell_runner import CommandResult
@@ -440,8 +431,8 @@ class Session(VerbMixin):
         """
         if node is not None:
             self._check_node(node)
-            return read_status(self.world, node)
-        return next(iter(read_statuses(self.world).values()), None)
+            return cluster_status.read_status(self.world, node)
+        return next(iter(cluster_status.read_statuses(self.world).values()), None)
 
     def cib(self, node: str | None = None) -> Cib | None:
         """Return one node's copy of the Cluster Information Base.
@@ -468,8 +459,8 @@ class Session(VerbMixin):
         """
         if node is not None:
             self._check_node(node)
-        names = [node] if node is not None else list(read_statuses(self.world))
-        return get_node_cib(self.world, names[0]) if names else None
+        names = [node] if node is not None else list(cluster_status.read_statuses(self.world))
+        return cluster_status.get_node_cib(self.world, names[0]) if names else None
 
     def running(self) -> dict[str, list[str]]:
         """Return where each primitive actually runs, which can differ from what Pacemaker reports.
@@ -484,7 +475,7 @@ class Session(VerbMixin):
         >>> Session("tutorial").running()["ping"]
         ['node1', 'node2']
         """
-        return find_running(self.world)
+        return cluster_status.find_running(self.world)
 
     def constraint_graph(self) -> nx.MultiDiGraph[str]:
         """Return the constraints as a graph, with resource sets, tags and patterns expanded.
@@ -795,7 +786,7 @@ class Session(VerbMixin):
 
     def _append(self, session_input: SessionInput) -> Step:
         step = run_step(self.world, session_input)
-        checksum = f"{__version__} {compute_fingerprint(step.world)}"
+        checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
         version, _, saved = session_input.checksum.rpartition(" ")
         if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
             self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
@@ -1462,10 +1453,10 @@ class Session(VerbMixin):
 
 def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
     """Return the CIB that explanations use, after checking the names against it."""
-    copy = get_node_cib(world, next(iter(read_statuses(world)), ""))
+    copy = cluster_status.get_node_cib(world, next(iter(cluster_status.read_statuses(world)), ""))
     if copy is None:
         raise UnknownNameError(translate("session.cluster_down", lang))
-    cluster = unpack_cached(copy, int(world.now), world.timezone)
+    cluster = cluster_status.unpack_cached(copy, int(world.now), world.timezone)
     if cluster.resource(name) is None:
         kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
         check_name(kind, name, [*index_resources(cluster), *nodes], lang)

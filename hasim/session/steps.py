@@ -1,23 +1,31 @@
-"""Application of one input to a world, which yields a history entry."""
+"""Application of inputs to a world: history entries, and the setup steps that precede the history."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from hasim.i18n.display import truncate
-from hasim.linux.execution_budget import BudgetExceeded, limit_execution
+from hasim.linux.execution_budget import BudgetExceeded, limit_execution, spend
 from hasim.pacemaker import MutableCluster, World, apply_fault, settle
 from hasim.pacemaker.cluster_status import ClusterStatus, find_running, read_statuses
-from hasim.session.inputs import FaultAction, RunAction, SessionInput, SettleAction, WaitAction, WriteAction
+from hasim.session.inputs import (
+    FaultAction,
+    RunAction,
+    SessionError,
+    SessionInput,
+    SettleAction,
+    WaitAction,
+    WriteAction,
+    parse_input,
+)
 from hasim.tools.shell_runner import CommandResult, run_line, write_file
 
 if TYPE_CHECKING:
     from hasim.linux.world import EventRecord
 
-__all__ = ["Step", "apply_input", "count_joined", "find_last_group", "replay_snapshots", "run_step"]
 
 _EMPTY_RESULT = CommandResult("", "", 0)
 _INTERRUPTED = CommandResult("", "^C\n", 130)
@@ -192,3 +200,27 @@ def _save_file(stage: MutableCluster, node: str, path: str, text: str) -> Comman
     except ValueError as error:
         return CommandResult("", f"{error}\n", 1)
     return _EMPTY_RESULT
+
+
+SETUP_KEY: Final = "prepared"
+"""The header key for setup inputs. They are not part of the history and cannot be undone."""
+
+
+def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]:
+    """Run the header's setup inputs, then clear the shell histories. Raises SessionError."""
+    inputs = header.get(SETUP_KEY) or []
+    if not isinstance(inputs, list):
+        raise SessionError(f"{SETUP_KEY} must be a list of inputs")
+    steps: list[Step] = []
+    for session_input in inputs:
+        steps.append(run_step(world, parse_input(session_input, world.machines)))
+        world = steps[-1].world
+        spend()
+    return (*steps[:-1], replace(steps[-1], world=_clear_shell_histories(world))) if steps else ()
+
+
+def _clear_shell_histories(world: World) -> World:
+    machines = {
+        name: replace(machine, shell=replace(machine.shell, history=())) for name, machine in world.machines.items()
+    }
+    return replace(world, machines=machines)

@@ -3,23 +3,20 @@
 import re
 from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import MutableCluster, World, events
-from hasim.pacemaker.cluster_status import (
-    ClusterStatus,
-    find_running,
-    get_current_cib,
-    read_cib_status,
-    read_statuses,
-    read_thresholds,
-)
+from hasim.pacemaker import MutableCluster, World, cluster_status, events
 from hasim.pacemaker.http_client import find_floating_address, request_page
 from hasim.pacemaker.sbd.state import list_sbd_storage
+from hasim.pacemaker.scheduler.history.failcount import fail_count
+from hasim.pacemaker.scheduler.node import NodeKind
+from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.roles import Role
 from hasim.views.cluster import (
     MEMBER_STATES,
     ROLE_OPERATIONS,
@@ -29,10 +26,65 @@ from hasim.views.cluster import (
     NodeView,
     ResourceView,
 )
-from hasim.views.conditions import ClusterConditions, ResourceConditions, read_conditions
 from hasim.views.configuration import list_primitives, read_bans
-from hasim.views.scheduler_input import SchedulerInput, find_scheduler_input
-from hasim.views.source import SessionLike, get_world
+from hasim.views.source import SchedulerInput, SessionLike, find_scheduler_input, get_world
+
+_NODE_KINDS = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "remote", NodeKind.GUEST: "guest"}
+
+
+@dataclass(slots=True)
+class ResourceConditions:
+    """The flags of all instances of a primitive (see `ResourceView`) and the bundle that contains it."""
+
+    blocked: set[str] = field(default_factory=set)
+    failed: set[str] = field(default_factory=set)
+    pending: dict[str, str] = field(default_factory=dict)
+    managed: bool = True
+    bundle: str = ""
+    orphan: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterConditions:
+    """The flags of each configured or active primitive, and the kind of each node (see `NodeView`).
+
+    `expiries` maps primitives and nodes to the time in epoch seconds at which the failures expire.
+    """
+
+    resources: Mapping[str, ResourceConditions] = field(default_factory=dict)
+    kinds: Mapping[str, str] = field(default_factory=dict)
+    expiries: Mapping[tuple[str, str], int] = field(default_factory=dict)
+
+
+@lru_cache(maxsize=16)
+def read_conditions(source: SchedulerInput) -> ClusterConditions:
+    """Unpack the CIB without scheduling. The result is cached and must not be modified."""
+    cluster = cluster_status.unpack_cached(source.cib, source.now, source.timezone)
+    resources: dict[str, ResourceConditions] = {}
+    for leaf in cluster.leaves():
+        if leaf.implied or (leaf.removed and not leaf.active_on):
+            continue
+        _add_instance(resources.setdefault(leaf.configured_id, ResourceConditions()), leaf)
+    expiries = {}
+    for leaf in cluster.leaves():
+        for node in cluster.nodes if leaf.failure_timeout > 0 else ():
+            failures = fail_count(leaf, node, effective=False)
+            if failures.count > 0 and failures.last > 0 and leaf.failure_timeout > 0:
+                expiries[leaf.configured_id, node.name] = failures.last + leaf.failure_timeout
+    return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes}, expiries)
+
+
+def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
+    active = {node.name for node in leaf.active_on if leaf.role > Role.STOPPED}
+    condition.blocked |= active if leaf.blocked else set()
+    condition.failed |= active if leaf.failed else set()
+    condition.managed = condition.managed and leaf.managed
+    condition.orphan = leaf.removed and leaf.instance is None
+    bundle = leaf.bundle
+    condition.bundle = bundle.configured_id if bundle is not None else ""
+    if leaf.pending_task and leaf.pending_node is not None:
+        condition.pending[leaf.pending_node.name] = leaf.pending_task
+
 
 ViewSource: TypeAlias = SessionLike | World | Cib | ClusterView
 _T = TypeVar("_T")
@@ -79,7 +131,7 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
 
 def _collect_cib(cib: Cib) -> ClusterView:
     current = SchedulerInput(cib, read_timestamp(cib))
-    report, status = read_cib_status(cib, current.now, current.timezone), read_conditions(current)
+    report, status = cluster_status.read_cib_status(cib, current.now, current.timezone), read_conditions(current)
     nodes = tuple(
         NodeView(name, state, report.dc == name, report.quorate if report.dc == name else None, status.kinds[name])
         for name, state in report.nodes.items()
@@ -90,8 +142,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
 
 def _collect_world(world: World) -> ClusterView:
     # The same order as in read_fail_counts, so that this view and the timeline agree.
-    reports = dict(sorted(read_statuses(world).items(), key=lambda item: not item[1].quorate))
-    current, cib = find_scheduler_input(world), get_current_cib(world)
+    reports = dict(sorted(cluster_status.read_statuses(world).items(), key=lambda item: not item[1].quorate))
+    current, cib = find_scheduler_input(world), cluster_status.get_current_cib(world)
     kinds = read_conditions(current).kinds if current else {}
     partitions, targets = _number_partitions(world), _find_fencing_targets(world)
     nodes = [
@@ -102,7 +154,7 @@ def _collect_world(world: World) -> ClusterView:
         )
         for name in world.nodes
     ]
-    actual = find_running(world)
+    actual = cluster_status.find_running(world)
     nodes += _collect_remote_nodes(world, reports, kinds)
     # A guest keeps running its services after the cluster software on its host has gone.
     unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
@@ -120,7 +172,7 @@ def _collect_world(world: World) -> ClusterView:
     )
 
 
-def _collect_node(name: str, power: str, reports: Mapping[str, ClusterStatus], kind: str) -> NodeView:
+def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.ClusterStatus], kind: str) -> NodeView:
     if power != "on":
         return NodeView(name, power, kind=kind)
     if not reports:
@@ -136,7 +188,7 @@ def _collect_node(name: str, power: str, reports: Mapping[str, ClusterStatus], k
 
 
 def _collect_remote_nodes(
-    world: World, reports: Mapping[str, ClusterStatus], kinds: Mapping[str, str]
+    world: World, reports: Mapping[str, cluster_status.ClusterStatus], kinds: Mapping[str, str]
 ) -> Iterator[NodeView]:
     """Yield the guest nodes, and the remote nodes that have no simulated machine."""
     report = next(iter(reports.values()), None)
@@ -201,13 +253,13 @@ def _collect_hosts(world: World, cib: Cib | None) -> Iterator[HostView]:
 def _collect_resources(
     cib: Cib,
     current: SchedulerInput | None,
-    reports: Mapping[str, ClusterStatus],
+    reports: Mapping[str, cluster_status.ClusterStatus],
     actual: Mapping[str, Sequence[str]],
     operations: Mapping[str, Mapping[str, str]],
 ) -> Iterator[ResourceView]:
     """Yield the configured primitives, followed by orphans and the implicit members of bundles."""
     status = read_conditions(current) if current else ClusterConditions()
-    thresholds = read_thresholds(current.cib, current.now, current.timezone) if current else {}
+    thresholds = cluster_status.read_thresholds(current.cib, current.now, current.timezone) if current else {}
     bans = read_bans(cib) if current else {}
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     for name in dict.fromkeys((*primitives, *status.resources)):

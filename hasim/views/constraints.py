@@ -17,7 +17,7 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crmsh.formatter.clauses import FormatContext, format_rule
-from hasim.views.scheduler_input import SchedulerSource, find_scheduler_input
+from hasim.views.source import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:
     import networkx as nx

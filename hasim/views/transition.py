@@ -20,9 +20,8 @@ from hasim.pacemaker.records import (
 from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.session import Session
-from hasim.views.formatting import abbreviate_list
-from hasim.views.scheduler_input import SchedulerInput, SchedulerSource, find_scheduler_input
-from hasim.views.source import get_language
+from hasim.views.labels import abbreviate_list
+from hasim.views.source import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
 
 if TYPE_CHECKING:
     import networkx as nx

@@ -8,10 +8,9 @@ from itertools import count, islice
 import pytest
 
 from hasim.analysis.availability import state_graph
-from hasim.analysis.availability.estimate import estimate_availability, estimate_interval
+from hasim.analysis.availability.estimate import apply_setting, estimate_availability, estimate_interval
 from hasim.analysis.availability.failure_rates import HOUR, YEAR, FailureModel, FailureRates, parse_rates
 from hasim.analysis.availability.monte_carlo import MonteCarloRun
-from hasim.analysis.availability.sensitivity import apply_setting
 from hasim.analysis.availability.state_graph import SteadyStateGraph
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config

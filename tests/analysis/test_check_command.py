@@ -10,11 +10,11 @@ from xml.etree import ElementTree
 import pytest
 from rich.cells import cell_len
 
+from hasim.analysis.failover_table import build_static_table
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.formatters.terminal import WIDTH, format_table, wrap_text
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.outage_search import OutageSearch
-from hasim.analysis.static_failover import build_static_table
 from hasim.cli import main
 from hasim.importers import parse_config
 from hasim.session import Session

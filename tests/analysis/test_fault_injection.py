@@ -11,9 +11,14 @@ from dataclasses import replace
 import pytest
 
 from hasim import Session
-from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
+from hasim.analysis.fault_injection import (
+    WARMUP_TRANSITIONS,
+    LivelockDetector,
+    ServiceOutcome,
+    ServiceVerdict,
+    inject_disturbance,
+)
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
-from hasim.analysis.livelock import WARMUP_TRANSITIONS, LivelockDetector
 from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib
 from hasim.importers import parse_config

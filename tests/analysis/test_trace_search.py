@@ -11,8 +11,8 @@ import pytest
 from hasim import Session
 from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
-from hasim.analysis.node_symmetry import group_symmetric_nodes, normalize_world, swap_nodes
 from hasim.analysis.outage_search import OutageSearch
+from hasim.analysis.state_key import group_symmetric_nodes, normalize_world, swap_nodes
 from hasim.analysis.state_space import InjectionRunner
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.importers import parse_config

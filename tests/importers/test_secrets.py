@@ -11,7 +11,7 @@ from hasim.cib.secrets import MASK, mask_cib
 from hasim.export.report import render_report
 from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config
-from hasim.importers.operation_digests import PLACEHOLDER_DIGEST, recompute_digests
+from hasim.importers.cib_xml import PLACEHOLDER_DIGEST, recompute_digests
 from hasim.importers.scheduler_forecast import forecast_transition
 from hasim.lab.widgets.config_upload import ConfigUpload, render_import_notes
 from hasim.session import Session

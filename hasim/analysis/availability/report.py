@@ -8,9 +8,13 @@ from dataclasses import dataclass, fields
 from math import isfinite
 from typing import Any, Final
 
-from hasim.analysis.availability.estimate import AvailabilityEstimate, ConfidenceInterval, estimate_availability
+from hasim.analysis.availability.estimate import (
+    AvailabilityEstimate,
+    ConfidenceInterval,
+    estimate_availability,
+    vary_setting,
+)
 from hasim.analysis.availability.failure_rates import DAY, HOUR, YEAR, FailureRates, serialize_rates
-from hasim.analysis.availability.sensitivity import vary_setting
 from hasim.analysis.formatters.terminal import format_table, wrap_text
 from hasim.i18n import format_list, translate
 from hasim.importers import ImportedConfig

@@ -12,10 +12,10 @@ from functools import cached_property
 from typing import Final, Protocol
 
 from hasim.analysis.advisories import cycle_standby
+from hasim.analysis.failover_table import build_static_table
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
 from hasim.analysis.outage_search import OutageSearch
-from hasim.analysis.static_failover import build_static_table
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
 from hasim.importers import ImportedConfig

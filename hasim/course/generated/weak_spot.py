@@ -1,13 +1,17 @@
-"""The generated exercise: find a cluster's single point of failure and fix it."""
+"""The generated exercise: find a cluster's single point of failure and fix it.
+
+A common administration mistake is injected into a two-node base cluster that tolerates any single fault.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import asdict, dataclass, replace
+from itertools import combinations
 from typing import Final
 
-from hasim.course.exam.variants import build_setup as numbered
+from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.generated.base_cluster import choose_cluster
-from hasim.course.generated.defects import choose_defect
 from hasim.course.generated.injected_faults import (
     has_all_services,
     has_fatal_fault,
@@ -18,6 +22,151 @@ from hasim.course.predicates import are_all_online, get_cluster_option
 from hasim.i18n import Message
 from hasim.importers import parse_config
 
+NODES: Final = ("alpha", "beta", "delta", "gamma", "omega", "sigma")
+"""Sorted in the scheduler's tie-break order."""
+SERVICES: Final = (
+    ("shop", "tomcat"),
+    ("ledger", "pgsql"),
+    ("wiki", "nginx"),
+    ("tickets", "mysql"),
+    ("people", "slapd"),
+)
+"""Pairs of group name and resource agent."""
+CONFIGURATION: Final = """\
+node 1: {home}
+node 2: {peer}
+primitive fence-{home} stonith:fence_apc params ip=10.1.0.11 username=admin password=x pcmk_host_list={fence_target} \
+op monitor interval=60s
+primitive fence-{peer} stonith:fence_apc params ip=10.1.0.12 username=admin password=x pcmk_host_list={peer} \
+op monitor interval=60s
+primitive disk ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
+primitive vip ocf:heartbeat:IPaddr2 params ip=10.1.0.50 cidr_netmask=24 op monitor interval=10s
+primitive {program} ocf:heartbeat:{program} {monitor}
+group {service} disk vip {program}
+property stonith-enabled=true
+rsc_defaults resource-stickiness=100 migration-threshold=3
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class BaseCluster:
+    """Two nodes with one fence device each, and a service that starts on `home`.
+
+    `fence_target` is the host list of the device meant for `home`, and `monitor` is the program's monitor
+    operation.
+    """
+
+    home: str
+    peer: str
+    service: str
+    program: str
+    fence_target: str
+    monitor: str = "op monitor interval=30s"
+
+    @property
+    def text(self) -> str:
+        """The configuration in crmsh syntax."""
+        return CONFIGURATION.format(**asdict(self))
+
+
+def choose_cluster(number: int) -> BaseCluster:
+    """Choose the node and service names for a number."""
+    home, peer = choose_variant(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
+    service, program = choose_variant(number, "weak spot: service", SERVICES)
+    return BaseCluster(home, peer, service, program, fence_target=home)
+
+
+@dataclass(frozen=True, slots=True)
+class GeneratedConfig:
+    """A crmsh configuration and the inputs to apply once it is running."""
+
+    text: str
+    inputs: Inputs = ()
+
+
+def _with_command(cluster: BaseCluster, line: str) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text, ({"at": cluster.home, "run": line}, {"settle": True}))
+
+
+def _leave_ban(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, f"crm_resource --ban -r {cluster.service} -N {cluster.peer}")
+
+
+def _leave_standby(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, f"crm node standby {cluster.peer}")
+
+
+def _leave_maintenance(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, "crm configure property maintenance-mode=true")
+
+
+def _leave_fail_count(cluster: BaseCluster) -> GeneratedConfig:
+    """Leave a fail count at the migration threshold on the peer."""
+    fail = {"at": cluster.home, "run": f"crm_resource --fail -r {cluster.program} -N {cluster.peer}"}
+    standby = ({"at": cluster.home, "run": f"crm node standby {cluster.home}"}, {"settle": True})
+    online = ({"at": cluster.home, "run": f"crm node online {cluster.home}"}, {"settle": True})
+    return GeneratedConfig(cluster.text, (*standby, *online, *(fail, {"settle": True}) * 3))
+
+
+def _disable_fencing(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text.replace("stonith-enabled=true", "stonith-enabled=false"))
+
+
+def _swap_fence_target(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, fence_target=cluster.peer).text)
+
+
+def _remove_monitor(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, monitor="").text)
+
+
+def _block_on_failure(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, monitor=f"{cluster.monitor} on-fail=block").text)
+
+
+def _add_anti_colocation(cluster: BaseCluster) -> GeneratedConfig:
+    """Add a second service with an unnecessary mandatory anti-colocation."""
+    extra = f"primitive backup ocf:pacemaker:Dummy op monitor interval=60s\ncolocation apart -inf: backup {cluster.service}\n"
+    return GeneratedConfig(cluster.text + extra)
+
+
+def _require_gateway(cluster: BaseCluster) -> GeneratedConfig:
+    """Ban the service from nodes without connectivity, even if no node has any."""
+    extra = (
+        "primitive ping ocf:pacemaker:ping params host_list=10.1.0.1 op monitor interval=10s\nclone pings ping\n"
+        f"location connected {cluster.service} rule -inf: not_defined pingd or pingd lte 0\n"
+    )
+    return GeneratedConfig(cluster.text + extra)
+
+
+def _ignore_quorum(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text.replace("stonith-enabled=true", "stonith-enabled=true no-quorum-policy=ignore"))
+
+
+DEFECTS: Final[tuple[Callable[[BaseCluster], GeneratedConfig], ...]] = (
+    _leave_ban,
+    _disable_fencing,
+    _remove_monitor,
+    _leave_standby,
+    _swap_fence_target,
+    _require_gateway,
+    _block_on_failure,
+    _leave_fail_count,
+    _add_anti_colocation,
+    _leave_maintenance,
+    _ignore_quorum,
+)
+
+
+def choose_defect(number: int) -> Callable[[BaseCluster], GeneratedConfig]:
+    """Choose the defect for a number. Each cycle uses every defect once; cycles after the first are shuffled."""
+    cycle, position = divmod(number - 1, len(DEFECTS))
+    order = sorted(
+        range(len(DEFECTS)), key=lambda index: cycle and choose_variant(cycle, f"weak spot: {index}", range(10**6))
+    )
+    return DEFECTS[order[position]]
+
+
 NAME: Final = "own/weak-spot"
 WAIT_AND_SETTLE: Final = ({"wait": 60}, {"settle": True})
 
@@ -27,7 +176,7 @@ def build_task(number: int) -> TaskExercise:
     generated = choose_defect(number)(choose_cluster(number))
     imported = parse_config(generated.text)
     inputs: Inputs = (*WAIT_AND_SETTLE, *generated.inputs, *WAIT_AND_SETTLE)
-    setup = numbered(number, "own", inputs, cib=imported.cib.text(), dialect=str(imported.dialect))
+    setup = build_setup(number, "own", inputs, cib=imported.cib.text(), dialect=str(imported.dialect))
     return TaskExercise(
         name=NAME,
         title=Message("The weak spot"),

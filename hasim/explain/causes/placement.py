@@ -1,13 +1,13 @@
-"""Explanation of why a resource runs on one node rather than another."""
+"""Explanation of why a resource runs on one node rather than another, or restarts in place."""
 
 from __future__ import annotations
 
 from hasim.cib.score import format_score
-from hasim.explain.cause import Cause, merge_causes
+from hasim.explain.cause import Cause, CauseLink, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.causes.restart import explain_restart
 from hasim.explain.predicted_state import PredictedState
 from hasim.explain.scores import describe_score_cause
+from hasim.explain.wording import describe_reason
 from hasim.i18n import format_list, translate
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.history.running import is_on_several
@@ -16,6 +16,57 @@ from hasim.pacemaker.scheduler.placement.node_criteria import failures
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
+from hasim.pacemaker.scheduler.summary import ResourceRow
+
+RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
+"""The verbs of the transition summary for resources that stay on their node."""
+
+
+def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
+    """Return the root reason for a restart and the chain of resources that propagates it; "" without a restart."""
+    rows = {row.resource: row for row in search.decision.summary.resources}
+    row, links = rows.get(leaf.id), list[CauseLink]()
+    if row is None or row.verb not in RESTART_VERBS:
+        return ""
+    seen = {leaf.id}
+    while True:
+        other = search.cluster.resource(row.reason.resource if row.reason else "")
+        related = [rows[part.id] for part in other.leaves() if part.id in rows] if other is not None else []
+        following = next((candidate for candidate in related if candidate.resource not in seen), None)
+        if other is None or following is None:
+            break
+        links.append(CauseLink("after", row.resource, following.resource))
+        seen.add(following.resource)
+        row = following
+    root = _explain_root(search, row, lang)
+    if row.reason and links:
+        root = translate("restarts.root", lang, resource=row.resource, reason=root)
+    return translate("why.separator", lang).join(
+        [*([root] if root else []), *([format_list([link.describe(lang) for link in links], lang)] if links else [])]
+    )
+
+
+def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
+    """Describe what happens to the first resource of a restart chain; "" if it is unknown."""
+    if row.reason:
+        return describe_reason(row.reason, lang)
+    leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
+    if leaf is None:
+        return ""
+    failed = [
+        failure for failure in search.cluster.failures if failure.resource is leaf and failure.node in leaf.active_on
+    ]
+    if row.verb == "Recover" and failed:
+        return search.failures.blame_operation(failed[0], "failed").describe(lang)
+    if is_on_several(leaf):
+        return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
+    if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
+        return translate("reason.unfinished-migration", lang)
+    fields = {"resource": row.resource, "before": row.origin, "node": row.destination}
+    if row.verb == "Start":
+        return translate("restarts.start", lang, **fields)
+    return translate("restarts.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
+
 
 MAX_OTHER_NODES = 8
 """How many other nodes to examine; further nodes rarely add new causes."""

@@ -21,7 +21,7 @@ from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
-from hasim.lab.model.autosave_path import get_autosave_folder
+from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.session import Session
 from hasim.session.autosave_journal import has_same_start

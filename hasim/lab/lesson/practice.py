@@ -14,7 +14,7 @@ from hasim.course.notebooks import language
 from hasim.course.spaced_repetition import read_attempts, schedule_reviews
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, create_panel
-from hasim.lab.model.autosave_path import get_autosave_folder
+from hasim.lab.model.autosave import get_autosave_folder
 
 FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE)
 """Indexed by streak. The last level applies to all longer streaks."""

@@ -12,13 +12,12 @@ import ipywidgets as widgets
 
 from hasim.course.grading.autograde import grade_session
 from hasim.course.notebooks import language
-from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES
-from hasim.course.pre_post_test import build_test as questions
+from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
 from hasim.course.quiz import QuizExercise
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import DONE, OPEN, render_line
-from hasim.lab.model.autosave_path import AUTOSAVE_SUFFIX, get_autosave_folder
+from hasim.lab.model.autosave import AUTOSAVE_SUFFIX, get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
 
 
@@ -63,7 +62,7 @@ class PrePostTestPanel:
     def __init__(self, phase: str, lang: str) -> None:
         self.phase, self.lang = phase, lang
         self.answers: list[str] = []
-        self._questions = questions(phase)
+        self._questions = build_test(phase)
         self._page = widgets.HTML()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
@@ -148,7 +147,7 @@ def _get_answer_path(name: str) -> Path | None:
 def _score_pre_test() -> int | None:
     """Count the correct pre-test answers, or return None if that test is incomplete."""
     score = 0
-    for quiz in questions(BEFORE):
+    for quiz in build_test(BEFORE):
         path = _get_answer_path(quiz.name)
         if path is None or not path.exists():
             return None

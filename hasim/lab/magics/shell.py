@@ -54,9 +54,9 @@ def register_magics() -> None:
 
 def predict(line: str, cell: str) -> None:
     """Ask what the cell will do, and run it once an answer is chosen; see `hasim.lab.magics.predict`."""
-    from hasim.lab.magics.predict import predict as asked
+    from hasim.lab.magics.predict import predict as run_prediction
 
-    asked(line, cell)
+    run_prediction(line, cell)
 
 
 def pre_run_cell(_: object = None) -> None:

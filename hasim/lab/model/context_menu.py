@@ -9,8 +9,8 @@ from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import list_killable, list_movable
 from hasim.linux.storage.disks import SHARED, get_parent_disk
+from hasim.views.cluster import Selection
 from hasim.views.configuration import list_primitives
-from hasim.views.selection import Selection
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,45 +6,28 @@ from typing import Final
 from hasim.i18n import format_list, translate
 from hasim.lab.model.user_actions import format_prompt
 from hasim.linux.drbd import SplitBrainRecord
-from hasim.pacemaker import World
+from hasim.pacemaker import World, records
 from hasim.pacemaker.cluster_status import find_running
 from hasim.pacemaker.event_text import describe_record
-from hasim.pacemaker.records import (
-    BanRecord,
-    CleanupRecord,
-    DoubleMountRecord,
-    FailCountRecord,
-    FatalErrorRecord,
-    FenceAttemptFailureRecord,
-    FencedAliveRecord,
-    FenceFailureRecord,
-    FenceRequestRecord,
-    FenceSuccessRecord,
-    MonitorFailureRecord,
-    NodeLossRecord,
-    PanicRecord,
-    QuorumRecord,
-    WatchdogRecord,
-)
 from hasim.session import Session, Step
 from hasim.session.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 
 NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
-    "failure": (MonitorFailureRecord, NodeLossRecord, BanRecord),
-    "fail-count": (FailCountRecord, CleanupRecord),
+    "failure": (records.MonitorFailureRecord, records.NodeLossRecord, records.BanRecord),
+    "fail-count": (records.FailCountRecord, records.CleanupRecord),
     "move": (),
     "fencing": (
-        FenceRequestRecord,
-        FenceSuccessRecord,
-        FenceAttemptFailureRecord,
-        FenceFailureRecord,
-        FencedAliveRecord,
-        WatchdogRecord,
-        PanicRecord,
-        FatalErrorRecord,
+        records.FenceRequestRecord,
+        records.FenceSuccessRecord,
+        records.FenceAttemptFailureRecord,
+        records.FenceFailureRecord,
+        records.FencedAliveRecord,
+        records.WatchdogRecord,
+        records.PanicRecord,
+        records.FatalErrorRecord,
     ),
-    "quorum": (QuorumRecord,),
-    "data": (SplitBrainRecord, DoubleMountRecord),
+    "quorum": (records.QuorumRecord,),
+    "data": (SplitBrainRecord, records.DoubleMountRecord),
 }
 """The record kinds for each kind of notable event. Moves are found by comparing two worlds instead."""
 

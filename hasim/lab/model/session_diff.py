@@ -9,10 +9,9 @@ from hasim.i18n import translate
 from hasim.session import Session
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crmsh.schema import CibSchema
-from hasim.views.cluster import ClusterView, NodeView, ResourceView
+from hasim.views.cluster import ClusterView, NodeView, ResourceView, Selection
 from hasim.views.collect import build_cluster_view
-from hasim.views.formatting import format_fail_count
-from hasim.views.selection import Selection
+from hasim.views.labels import format_fail_count
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,9 +7,9 @@ import ipywidgets as widgets
 
 from hasim.course.predictions import GradedPrediction, Prediction, PredictionLog
 from hasim.course.question import ClusterQuestion, format_answer, list_node_answers
+from hasim.explain import scores
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.scores import compare_scores
-from hasim.explain.scores import list_primitives as resources
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.explanation import render_breakdown
@@ -17,7 +17,7 @@ from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set
 from hasim.linux.time_formats import get_timezone
 from hasim.session import Session
 from hasim.views.configuration import list_primitives
-from hasim.views.formatting import format_fail_count
+from hasim.views.labels import format_fail_count
 from hasim.views.palette import LIGHT
 
 COUNTS = ("0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "INFINITY")
@@ -177,7 +177,7 @@ def _explain_miss(session: Session, judged: GradedPrediction, lang: str) -> str:
     if cib is None:
         return ""
     origins = StatementIndex(cib)
-    named = resources(cib, now, zone=where)
+    named = scores.list_primitives(cib, now, zone=where)
     leaves = [name for name in named if question.resource in (name, name.partition(":")[0])]
     parts = []
     for leaf in leaves:

@@ -12,13 +12,12 @@ from hasim.lab.panels.events import EventsPanel
 from hasim.lab.panels.explanation import ExplanationPanel
 from hasim.lab.panels.files import FilesPanel
 from hasim.lab.panels.history import HistoryPanel
-from hasim.lab.panels.import_config import ImportConfigPanel
 from hasim.lab.panels.logs import LogsPanel
 from hasim.lab.panels.network_faults import NetworkFaultsPanel
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.predictions import PredictionsPanel
 from hasim.lab.panels.presenter import PresenterPanel
-from hasim.lab.panels.save_open import SaveOpenPanel
+from hasim.lab.panels.save_open import ImportConfigPanel, SaveOpenPanel
 from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
 

@@ -1,4 +1,4 @@
-"""The panel to save the session as a file, a link or a report, and to open another one."""
+"""The panels to save the session as a file, a link or a report, to open another one, and to import a configuration."""
 
 from html import escape
 from typing import Any
@@ -8,9 +8,11 @@ import ipywidgets as widgets
 from hasim.cib import CibError
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
+from hasim.importers import ImportedConfig
 from hasim.lab.model.autosave import describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
+from hasim.lab.widgets.config_upload import ConfigUpload
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.session import ReplayError, Session
 from hasim.session.autosave_journal import drop_partial_line
@@ -151,3 +153,24 @@ class SaveOpenPanel:
 
     def _refuse(self, reason: str) -> None:
         update_traits(self._note, value=self._sheet(translate("keep.unreadable", self._lang, error=reason), "alert"))
+
+
+class ImportConfigPanel:
+    """The box to paste a configuration into."""
+
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
+        self.box = ConfigUpload(lang, self._open)
+        self.widget = self.box.widget
+        if controller.imported_config is not None:
+            self.box.show_notes(controller.imported_config)
+
+    def refresh(self) -> None:
+        """Do nothing: the findings do not depend on the state of the session."""
+
+    def _open(self, config: ImportedConfig) -> None:
+        controller = self._controller
+        controller.open(
+            config.create_session(self._lang), imported_config=config, note=translate("own.opened", self._lang)
+        )
+        controller.panel = "own"

@@ -1,18 +1,56 @@
-"""The panel with a terminal for each node."""
+"""The terminal widget, and the panel with a terminal for each node."""
 
 import re
+from collections.abc import Callable
+from typing import Any
 
+import anywidget
 import ipywidgets as widgets
+import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.shell_input import complete_line, split_commands
-from hasim.lab.model.shell_input import is_complete_command as is_complete
+from hasim.lab.model.shell_input import complete_line, is_complete_command, split_commands
 from hasim.lab.model.user_actions import UserAction, create_run_action, format_prompt
-from hasim.lab.widgets.base import add_description, create_label, update_traits
-from hasim.lab.widgets.terminal import TerminalWidget
+from hasim.lab.widgets.base import STATIC, add_description, create_label, load_css, update_traits
 from hasim.session import Session
 from hasim.session.inputs import RunAction
+
+
+class TerminalWidget(anywidget.AnyWidget):
+    """Shows `screen` above `prompt`; the arrow keys walk through `history`, oldest first.
+
+    `run` is called with the typed text, `complete` with the text and the cursor position when Tab is pressed, `clear`
+    when Ctrl+L is pressed.
+    """
+
+    _esm = STATIC / "terminal.js"
+    _css = load_css("terminal")
+    screen = traitlets.Unicode().tag(sync=True)
+    prompt = traitlets.Unicode().tag(sync=True)
+    history = traitlets.List(traitlets.Unicode()).tag(sync=True)
+    label = traitlets.Unicode().tag(sync=True)
+
+    def __init__(
+        self, run: Callable[[str], None], complete: Callable[[str, int], None], clear: Callable[[], None]
+    ) -> None:
+        super().__init__()
+        self._run, self._complete, self._clear = run, complete, clear
+        self.on_msg(lambda _, content, __: self.hear(content))
+
+    def hear(self, content: Any) -> None:
+        """Handle a message from the browser."""
+        if "run" in content:
+            self._run(str(content["run"]))
+        elif "complete" in content:
+            self._complete(str(content["complete"]), int(content["at"]))
+        elif "clear" in content:
+            self._clear()
+
+    def set_input(self, line: str, at: int | None = None) -> None:
+        """Replace the text on the input line and place the cursor, by default at its end."""
+        self.send({"line": line, "at": len(line) if at is None else at})
+
 
 MAX_COMMANDS = 50
 """The greatest number of commands that are shown with their output."""
@@ -60,7 +98,7 @@ class TerminalPanel:
         node, lines = self._node.value, split_commands(text)
         if not lines:
             self.refresh()
-        elif not is_complete(lines[-1]):
+        elif not is_complete_command(lines[-1]):
             self.terminal.set_input(text if text.endswith("\n") else f"{text}\n")
         else:
             self._controller.run_actions(lambda: _combine_lines(node, lines))

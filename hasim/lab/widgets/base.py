@@ -4,16 +4,18 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from contextlib import ExitStack
 from html import escape
+from pathlib import Path
 from typing import Any
 
 import ipywidgets as widgets
 from traitlets import HasTraits
 
 from hasim.lab.model.controller import BoardController
-from hasim.views.palette import LIGHT
+from hasim.views.palette import LIGHT, PALETTE_CSS
 
 ClickHandler = Callable[[], None]
 
+STATIC = Path(__file__).parents[1] / "static"
 COMPACT_LAYOUT = {"width": "auto", "margin": "2px"}
 PANEL_STYLE = (
     f"background:{LIGHT.background};color:{LIGHT.text};padding:6px 8px;font-family:sans-serif;"
@@ -103,3 +105,8 @@ def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
         label_width = sum(1.1 if ord(letter) > 0xFF else 0.6 for letter in text) + 1
         widget.layout.width = f"calc({width} + {label_width:.1f}em)"
     return widget
+
+
+def load_css(*names: str) -> str:
+    """Concatenate the palette's custom properties and the named files in ``static``."""
+    return PALETTE_CSS + "".join((STATIC / f"{name}.css").read_text(encoding="utf-8") for name in names)

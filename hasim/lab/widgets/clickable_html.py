@@ -1,13 +1,12 @@
 """An HTML widget with clickable parts."""
 
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 import anywidget
 import traitlets
 
-STATIC = Path(__file__).parents[1] / "static"
+from hasim.lab.widgets.base import STATIC
 
 
 class ClickableHtml(anywidget.AnyWidget):

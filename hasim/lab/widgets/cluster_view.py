@@ -15,14 +15,14 @@ from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import CELL
-from hasim.lab.styles import load_css
+from hasim.lab.widgets.base import load_css
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
 from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, encode_figure, open_figure
 from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
-from hasim.views.animation.outage_text import describe_outage
+from hasim.views.animation.serialize import describe_outage
 from hasim.views.assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view

@@ -1,15 +1,13 @@
 """An invisible widget that reports clicks on the diagram, key presses and the Board's visibility."""
 
 from collections.abc import Callable, Sequence
-from pathlib import Path
 from typing import Any
 
 import anywidget
 import traitlets
 
-from hasim.lab.styles import load_css
+from hasim.lab.widgets.base import STATIC, load_css
 
-STATIC = Path(__file__).parents[1] / "static"
 SCRIPT = STATIC.joinpath("input_listener.js").read_text(encoding="utf-8")
 STYLE = load_css("board")
 

@@ -1,18 +1,22 @@
-"""The toolbar above the diagram. Its buttons keep their positions when the cluster changes."""
+"""The bars above the diagram: the toolbar, the lecture controls and the autosave messages."""
 
 from __future__ import annotations
+
+from html import escape
 
 import ipywidgets as widgets
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
+from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import choose_resource, find_kill_node, list_movable
 from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 from hasim.session import SessionError
 from hasim.session.verbs import read_resources
-from hasim.views.scheduler_input import find_scheduler_input
+from hasim.views.palette import LIGHT
+from hasim.views.source import find_scheduler_input
 
 
 class Toolbar(ObservingView):
@@ -83,7 +87,7 @@ class Toolbar(ObservingView):
             return
         session = self._controller.session
         update_traits(self._kill, disabled=find_kill_node(session, self._selected) is None)
-        active_nodes = {node for nodes in (session.running().get(self._selected, ()),) for node in nodes}
+        active_nodes = session.running().get(self._selected, ())
         target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
         update_traits(self._node, value=target)
 
@@ -106,3 +110,114 @@ class Toolbar(ObservingView):
             self._resource.value = chosen
         update_traits(self._verbs.layout, display=None if resources else "none")
         self._update_buttons()
+
+
+NOTE_STYLE = (
+    f"background:{LIGHT.accent_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.accent};"
+    f"margin:4px 0;padding:4px 10px;font-size:14px"
+)
+
+
+class AutosaveBar(ObservingView):
+    """The messages and buttons; hidden while there is nothing to report."""
+
+    def __init__(self, controller: BoardController, autosave: Autosave) -> None:
+        super().__init__(controller)
+        lang = controller.lang
+        self._autosave, self._lang = autosave, lang
+        self._text = widgets.HTML()
+        resume = create_button(translate("keep.resume", lang), self._resume, style="primary", icon="play")
+        afresh = create_button(translate("keep.afresh", lang), self._decline, icon="file-o")
+        resume.add_class("hasim-resume")
+        afresh.add_class("hasim-afresh")
+        self._buttons = widgets.HBox([resume, afresh])
+        self.widget = widgets.VBox([self._text, self._buttons])
+        self.widget.add_class("hasim-autosave")
+        self.refresh()
+
+    def refresh(self) -> None:
+        """Update the messages and buttons."""
+        lines = list(self._autosave.messages)
+        resumable = self._autosave.resumable
+        if resumable is not None:
+            key = "keep.offer.other" if self._autosave.has_other_start else "keep.offer"
+            lines.append(
+                translate(key, self._lang, count=resumable.input_count) + " " + translate("keep.offer.hint", self._lang)
+            )
+        if self._autosave.error:
+            lines.append(translate("keep.stopped", self._lang, reason=self._autosave.error))
+        self._show(lines, resumable is not None)
+
+    def _show(self, lines: list[str], buttons: bool) -> None:
+        text = "<br>".join(map(escape, lines))
+        update_traits(
+            self._text,
+            value=f'<div role="status" lang="{self._lang}" style="{NOTE_STYLE}">{text}</div>' if text else "",
+        )
+        update_traits(self._buttons.layout, display=None if buttons else "none")
+        update_traits(self.widget.layout, display=None if text else "none")
+
+    def _resume(self) -> None:
+        def progress(done: int, of: int) -> None:
+            if done % 10 == 0 or done == of:
+                self._show([translate("keep.resuming", self._lang, done=done, all=of)], False)
+
+        self._autosave.resume(progress)
+        self.refresh()
+
+    def _decline(self) -> None:
+        self._autosave.decline_resume()
+        self.refresh()
+
+
+class LectureBar(ObservingView):
+    """Back, the position, and one forward button: next scene, reveal the result, or return to the script."""
+
+    def __init__(self, controller: BoardController) -> None:
+        super().__init__(controller)
+        lang, lecture = controller.lang, controller.lecture
+        self._back = create_button(translate("teach.back", lang), lecture.previous_scene, icon="chevron-left")
+        self._next = create_button(
+            translate("teach.next", lang), lecture.advance, style="primary", icon="chevron-right"
+        )
+        self._reveal = create_button(translate("teach.reveal", lang), lecture.advance, style="success", icon="eye")
+        self._resume = create_button(translate("teach.resume", lang), lecture.advance, style="warning", icon="reply")
+        self._both = create_button(translate("teach.both", lang), lecture.toggle_bilingual, icon="language")
+        self._text = create_button(translate("teach.text", lang), self._leave_large_mode, icon="times")
+        parts = {
+            "back": self._back, "next": self._next, "reveal": self._reveal, "resume": self._resume,
+            "both": self._both, "text": self._text,
+        }  # fmt: skip
+        for key, button in parts.items():
+            button.add_class(f"hasim-script-{key}")
+        self._position = widgets.HTML()
+        self._position.add_class("hasim-script-where")
+        navigation = [self._back, self._next, self._reveal, self._resume, self._position]
+        self.widget = widgets.HBox([*navigation, self._both, self._text])
+        self.widget.add_class("hasim-script")
+
+    def _leave_large_mode(self) -> None:
+        self._controller.large = False
+
+    def refresh(self) -> None:
+        """Update the position, and show the buttons that apply."""
+        lecture, controller = self._controller.lecture, self._controller
+        position, last = lecture.position, len(lecture.scenes)
+        off_script = lecture.is_off_script and not controller.hidden
+        shown = {
+            self._back: last,
+            self._next: last and not controller.hidden and not off_script,
+            self._reveal: controller.hidden,
+            self._resume: off_script,
+            self._position: last,
+            self._both: last and controller.large,
+            self._text: controller.large,
+            self.widget: last or controller.hidden or controller.large,
+        }
+        for control, visible in shown.items():
+            update_traits(control.layout, display=None if visible else "none")
+        update_traits(self._back, disabled=not position and not off_script)
+        update_traits(self._next, disabled=position == last)
+        where = translate("teach.where", controller.lang, position=position, last=last)
+        warning = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if off_script else ""
+        update_traits(self._position, value=warning + escape(where))

@@ -19,7 +19,7 @@ from hasim.views.animation.caption_context import CaptionContext, build_caption_
 from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption
 from hasim.views.animation.frames import AnimationFrame, estimate_reading_time
 from hasim.views.animation.input_captions import caption_config_changes
-from hasim.views.animation.sentences import join_clauses
+from hasim.views.animation.summary import join_clauses
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 from hasim.views.collect import build_cluster_view
 

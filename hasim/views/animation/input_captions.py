@@ -23,16 +23,7 @@ from hasim.pacemaker.records import (
 )
 from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.steps import Step
-from hasim.tools.equivalents.changes import (
-    Change,
-    ConstraintClearing,
-    ContainerCreation,
-    ObjectCreation,
-    ObjectDeletion,
-    ObjectReplacement,
-    ValueChange,
-    ValueKind,
-)
+from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import CAUSE, Caption
@@ -130,23 +121,23 @@ def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., 
             yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
 
 
-def _caption_change(change: Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
+def _caption_change(change: changes.Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
     """Caption one configuration change. `names` maps node ids to names."""
     match change:
-        case ValueChange():
+        case changes.ValueChange():
             return _caption_option(change, names, make)
-        case ObjectCreation("constraints" | "resources", element) | ObjectDeletion(
+        case changes.ObjectCreation("constraints" | "resources", element) | changes.ObjectDeletion(
             "constraints" | "resources", element
         ):
-            return _caption_element(element, make, new=isinstance(change, ObjectCreation))
-        case ContainerCreation(element):
+            return _caption_element(element, make, new=isinstance(change, changes.ObjectCreation))
+        case changes.ContainerCreation(element):
             members = tuple(child.id for child in element.children if child.tag in ("primitive", "group"))
             return make("wrapped", resources=members, values={"id": element.id})
-        case ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
+        case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
             return _caption_element(element, make, new=True)
-        case ConstraintClearing(resource):
+        case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))
-        case ObjectCreation("nodes") | ObjectDeletion("nodes"):
+        case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
             return None
     return make("changed", values={"count": 1})
 
@@ -165,20 +156,22 @@ def _caption_element(element: Element, make: Callable[..., Caption], *, new: boo
     return make("added" if new else "removed", resources=primitives)
 
 
-def _caption_option(change: ValueChange, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
+def _caption_option(
+    change: changes.ValueChange, names: Mapping[str, str], make: Callable[..., Caption]
+) -> Caption | None:
     """Caption a changed option, or return None if it is not worth mentioning."""
     is_true = (change.new or "").lower() in TRUE_VALUES
     if change.name in AUTOMATIC_PROPERTIES:
         return None
-    if change.kind is ValueKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
+    if change.kind is changes.ValueKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
         return make(f"node.{change.name}.{'on' if is_true else 'off'}", nodes=(names.get(change.owner, change.owner),))
     if change.name == "maintenance-mode":
         return make(f"maintenance.{'on' if is_true else 'off'}")
-    if change.kind is ValueKind.META and change.name == "target-role":
+    if change.kind is changes.ValueKind.META and change.name == "target-role":
         if change.new is None and change.old != "Stopped":
             return None  # the parent's value applies and has its own caption
         return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
-    if change.kind is ValueKind.META and change.name == "is-managed":
+    if change.kind is changes.ValueKind.META and change.name == "is-managed":
         return make("managed" if change.new is None or is_true else "unmanaged.now", resources=(change.owner,))
     prefix = "of." if change.owner and change.kind.section == "resources" else ""
     resources = (change.owner,) if prefix else ()

@@ -3,8 +3,7 @@
 from collections.abc import Callable, Mapping
 
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.generated.base_cluster import BaseCluster, choose_cluster
-from hasim.course.generated.defects import choose_defect
+from hasim.course.generated.weak_spot import BaseCluster, choose_cluster, choose_defect
 from tests.support.exercise_cases import SETTLE, ExerciseCase, Inputs, typed
 
 REPAIRS: Mapping[str, Callable[[BaseCluster], tuple[str, str]]] = {

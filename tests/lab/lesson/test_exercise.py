@@ -7,11 +7,11 @@ import pytest
 from hasim.course import grade_session
 from hasim.export.report import render_report
 from hasim.lab.lesson.exercise import ExercisePanel, exercise, parse_result
-from hasim.lab.model import autosave_path
-from hasim.lab.model.equivalent_commands import find_last_equivalents
+from hasim.lab.model import autosave
 from hasim.lab.panels import terminal
 from hasim.lab.panels.events import iter_event_rows
-from hasim.lab.widgets.history_list import render_history
+from hasim.lab.panels.history import render_history
+from hasim.lab.widgets.command_list import find_last_equivalents
 from tests.support.exercise_cases import cases
 
 
@@ -125,7 +125,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def cell(name: str, lang: str = "en") -> ExercisePanel:
     """Simulate running an exercise's cell."""
-    autosave_path._boards_per_cell.clear()
+    autosave._boards_per_cell.clear()
     return exercise(name, lang=lang)
 
 

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.generated.base_cluster import choose_cluster
+from hasim.course.generated.weak_spot import choose_cluster
 from hasim.lab.lesson.exercise import GeneratedExercisePanel, exercise
-from hasim.lab.model import autosave_path
+from hasim.lab.model import autosave
 
 
 def test_found_fault_survives_undo() -> None:
@@ -40,7 +40,7 @@ def test_rerun_restores_latest_variant(tmp_path: Path, monkeypatch: pytest.Monke
     assert isinstance(panel, GeneratedExercisePanel)
     panel.next_variant()
     for number in (PRACTICE_EXAM, PRACTICE_EXAM + 5):
-        autosave_path._boards_per_cell.clear()
+        autosave._boards_per_cell.clear()
         again = exercise("own/weak-spot", lang="en", exam=number)
         assert isinstance(again, GeneratedExercisePanel)
         assert again.number == {PRACTICE_EXAM: PRACTICE_EXAM + 1}.get(number, number)

@@ -20,7 +20,7 @@ from hasim.course.spaced_repetition import (
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test
-from hasim.lab.model import autosave_path
+from hasim.lab.model import autosave
 
 MONDAY = date(2026, 3, 2)
 NAME = "failover/one-more"
@@ -65,7 +65,7 @@ def test_feedback_decreases_with_streak(folder: Path) -> None:
 
 def run_again(day: date) -> ExercisePanel:
     """Simulate running the practice cell on a given day."""
-    autosave_path._boards_per_cell.clear()
+    autosave._boards_per_cell.clear()
     return practice(lang="en", today=day)
 
 

@@ -15,9 +15,8 @@ from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab import notebook as output
-from hasim.lab.model import autosave_path as autosave_place
-from hasim.lab.model.autosave import Autosave, _autosaves_by_path, build_saved_state
-from hasim.lab.model.autosave_path import choose_autosave_path
+from hasim.lab.model import autosave as autosave_place
+from hasim.lab.model.autosave import Autosave, _autosaves_by_path, build_saved_state, choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.session import Session
 

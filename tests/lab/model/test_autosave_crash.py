@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model import autosave_path as autosave_place
+from hasim.lab.model import autosave as autosave_place
 from hasim.lab.model.autosave import is_prefix_of
 from hasim.session import Session, autosave_journal
 

@@ -6,7 +6,7 @@ from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.model.context_menu import list_menu_items
 from hasim.session import Session
-from hasim.views.selection import Selection
+from hasim.views.cluster import Selection
 from tests.lab.board_inspection import get_selectable
 
 

@@ -11,7 +11,7 @@ from hasim.i18n import translate
 from hasim.lab import Board
 from hasim.lab.widgets import cluster_view
 from hasim.session import Session
-from hasim.views.animation.outage_text import describe_outage
+from hasim.views.animation.serialize import describe_outage
 from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
 

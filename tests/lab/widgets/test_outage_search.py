@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from hasim.course.generated.base_cluster import choose_cluster
+from hasim.course.generated.weak_spot import choose_cluster
 from hasim.i18n import LANGUAGES, format_list, translate
 from hasim.importers import parse_config
 from hasim.lab import Board

@@ -1,7 +1,7 @@
 """Grouping captions into keyframes and limiting their number."""
 
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, Caption
-from hasim.views.animation.keyframes import MAX_KEYFRAMES, select_keyframes
+from hasim.views.animation.frames import MAX_KEYFRAMES, select_keyframes
 
 
 def create_start(name: str, node: str, time: int) -> Caption:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.views.animation.outage_text import describe_outage
+from hasim.views.animation.serialize import describe_outage
 from hasim.views.collect import build_cluster_view
 from tests.support.untranslated_text import find_english
 

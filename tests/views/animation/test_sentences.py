@@ -1,6 +1,6 @@
 """Joining clauses into English and Japanese sentences."""
 
-from hasim.views.animation.sentences import join_clauses
+from hasim.views.animation.summary import join_clauses
 
 
 def test_english_clauses_form_one_sentence() -> None:
