@@ -18,7 +18,7 @@ DOWNLOAD_DELAY: Final = 2.0
 """Seconds between the first cell and the download, in which the live view has the network and the CPU to itself."""
 LIBRARY_USE: Final = re.compile(
     r"\b(matplotlib|networkx|pandas|plotting)\b|\.plot\b"
-    r"|\.(causes|downtime|events|failcounts|placement|predictions|scores|table|\w+_graph)\b"
+    r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_frame|\w+_graph)\b"
 )
 """Matches cells that must wait for the download. Imports are synchronous, so they cannot wait for it themselves."""
 
