@@ -170,10 +170,11 @@ def _agents() -> Iterator[str]:
 
 
 def _get_summary(kind: type) -> str:
-    """Return the class's summary, or the module's if the former only repeats the name."""
+    """Return the first line of the class's docstring, without a leading agent name."""
     summary = (getdoc(kind) or "").partition("\n")[0]
     text = summary.partition(": ")[2] if summary.startswith("ocf:") else summary
-    text = text or (import_module(kind.__module__).__doc__ or "").partition("\n")[0].partition(": ")[2]
+    if not text:
+        raise ValueError(f"The docstring of {kind.__name__} does not describe the agent")
     return f"{text[:1].upper()}{text[1:]}"
 
 

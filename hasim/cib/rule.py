@@ -11,7 +11,7 @@ from hasim.cib.dates import add_period, matches_date_spec, parse_date
 from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
-from hasim.cib.references import References
+from hasim.cib.ids import References
 from hasim.cib.values import parse_integer
 
 __all__ = ["RuleContext", "evaluate_rule", "expand_groups"]

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
+from hasim.linux.execution_budget import get_cached, spend
 from hasim.linux.posix_regex_parser import (
     AWK,
     BASIC,
@@ -355,3 +356,11 @@ def _is_anchor_match(edge: str, before: str, behind: str) -> bool:
         return (before if edge == "^" else behind) == ""
     left, right = before == "w", behind == "w"
     return {"b": left != right, "B": left == right, "<": right and not left, ">": left and not right}[edge]
+
+
+def compile_regex(text: str, grammar: RegexSyntax, *, ignore_case: bool = False) -> PosixRegex:
+    """A compiled regular expression, whose work counts towards the budget of the input; raises PatternError."""
+    return get_cached(
+        (text, grammar, ignore_case),
+        lambda: compile_pattern(text, grammar, ignore_case=ignore_case, count=spend),
+    )

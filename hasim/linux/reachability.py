@@ -11,7 +11,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING
 
 from hasim.linux.process import find_pids
-from hasim.linux.services.http_responses import HttpResponse, request
+from hasim.linux.services.httpd import HttpResponse, request
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld

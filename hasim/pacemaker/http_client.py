@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.services.http_responses import request
+from hasim.linux.services.httpd import request
 from hasim.linux.world import EventRecord, ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.primitives import list_primitives

@@ -14,8 +14,7 @@ from typing import Final, NamedTuple
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.linux.network import Network
-from hasim.pacemaker.agents import find_agent
-from hasim.pacemaker.agents.base import ResourceAgent
+from hasim.pacemaker.agents import ResourceAgent, find_agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
 from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances, unpack_cached
 from hasim.pacemaker.primitives import list_instance_parameters, list_primitives

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.linux.events import UnitRestartDue, UnitTimeout
-from hasim.linux.services.systemd import is_busy as busy
+from hasim.linux.services import systemd
 from hasim.pacemaker import events
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.world import MutableCluster
@@ -47,7 +47,7 @@ def settle(stage: MutableCluster) -> bool:
 
 def is_busy(stage: MutableCluster) -> bool:
     """Return whether any transient activity is in progress."""
-    return stage.has_pending(BACKGROUND) or any(busy(stage, node) for node in stage.machines)
+    return stage.has_pending(BACKGROUND) or any(systemd.is_busy(stage, node) for node in stage.machines)
 
 
 def _has_pending_monitor(stage: MutableCluster, begun: int) -> bool:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.cib import Element, parse_xml
+from hasim.cib.ids import References
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.references import References
 from hasim.cib.rule import RuleContext
 
 

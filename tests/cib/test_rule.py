@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from hasim.cib import CibError, Element, parse_xml
-from hasim.cib.references import References
+from hasim.cib.ids import References
 from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
 
 NOON = 1_106_222_400  # 2005-01-20 12:00 UTC

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.pacemaker.agents.apache_pid import find_pid_file
+from hasim.pacemaker.agents.apache import find_pid_file
 
 CONFIG = "/etc/httpd/conf/httpd.conf"
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.storage.mkfs import format_device
+from hasim.linux.programs.storage.filesystems import format_device
 from hasim.pacemaker import MutableCluster
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"

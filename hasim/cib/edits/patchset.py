@@ -1,16 +1,17 @@
-"""Create and apply patchsets in Pacemaker's XML format, version 2.
+"""Patchsets in Pacemaker's XML format, version 2, and the digests with which it compares copies of a CIB.
 
 Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
 """
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterator
 
-from hasim.cib import Element
+from hasim.cib import Element, write_xml
 
-__all__ = ["PatchError", "apply_patchset", "create_patchset", "source_version"]
+__all__ = ["PatchError", "apply_patchset", "create_patchset", "on_disk_digest", "source_version", "versioned_digest"]
 
 _VERSION = ("admin_epoch", "epoch", "num_updates")
 
@@ -180,3 +181,31 @@ def _apply_change(element: Element, change: Element, operation: str) -> Element 
         wanted = result.children[0].attributes
         return Element(element.tag, dict(wanted), element.children, element.text)
     return element
+
+
+_IGNORED_ATTRIBUTES = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
+"""Attributes that record only the author and time of the last change."""
+
+
+def on_disk_digest(root: Element) -> str:
+    """Compute the digest that is stored next to the CIB file."""
+    return _md5(f" {_serialize(root)}\n")
+
+
+def versioned_digest(root: Element) -> str:
+    """Compute the digest that is sent with a CIB, ignoring comments and change metadata."""
+    return _md5(_serialize(_filter_element(root)))
+
+
+def _md5(text: str) -> str:
+    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
+
+
+def _serialize(element: Element) -> str:
+    return write_xml(element, 0, own_writer=True).replace("\n", "")
+
+
+def _filter_element(element: Element) -> Element:
+    changes = dict.fromkeys(name for name in _IGNORED_ATTRIBUTES if name in element.attributes)
+    children = tuple(_filter_element(child) for child in element.children if not child.tag.startswith("#"))
+    return element.with_attributes(changes).with_children(children)

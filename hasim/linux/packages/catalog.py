@@ -65,13 +65,6 @@ def get_catalog(dialect: Dialect) -> tuple[RpmPackage, ...]:
     return (*_base_system(dialect), _httpd(dialect), *cluster, *_repository(dialect), *SERVERS)
 
 
-def find_package(dialect: Dialect, name: str, version: str) -> RpmPackage | None:
-    """Return the package with this name and version, or None."""
-    return next(
-        (package for package in get_catalog(dialect) if (package.name, package.version) == (name, version)), None
-    )
-
-
 # -- the base system -----------------------------------------------------------------------------------------------
 
 

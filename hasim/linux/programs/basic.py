@@ -1,13 +1,16 @@
-"""Small programs such as echo, pwd, sleep and yes, and programs that run others, such as env, xargs and bash."""
+"""Small programs (echo, seq, sleep), those that run others (env, xargs, bash) and those that need a terminal."""
 
 from __future__ import annotations
 
 import re
+from decimal import Decimal, InvalidOperation
 
 from hasim.cib import Unsupported
+from hasim.linux.execution_budget import measure_format, spend
 from hasim.linux.programs.command import CommandUsageError, command, getopt, parse_integer, resolve_operand, split_lines
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.printf import unescape
+from hasim.linux.programs.registry import lookup
 from hasim.linux.shell.state import CommandStreams, InputStream
 
 
@@ -226,3 +229,84 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
     return context.run_text(
         context.node, text, state, CommandStreams(InputStream(stdin), {1: context.out, 2: context.err})
     )
+
+
+@command("clear")
+def clear(context: MachineContext, arguments: list[str]) -> int:
+    """clear: does nothing, since there is no terminal."""
+    return 0
+
+
+@command("vi", "vim", "nano")
+def editor(context: MachineContext, arguments: list[str]) -> int:
+    """vi, vim or nano: prints how to write a file without an editor."""
+    name = next(
+        (context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))), "/FILE"
+    )
+    return context.fail(
+        "There is no full-screen editor here. In a notebook a cell that begins with "
+        f"%%write {context.node} {name} saves the rest of the cell as that file."
+        " For a small change: sed -i, echo TEXT >> FILE or cat > FILE <<EOF.",
+        3,
+    )
+
+
+@command("man")
+def man(context: MachineContext, arguments: list[str]) -> int:
+    """man PAGE: shows the help of one of the cluster's tools; there are no other manual pages."""
+    if not arguments:
+        return context.fail("What manual page do you want?")
+    page = arguments[-1]
+    if page.startswith(("crm", "cib", "attrd", "stonith_", "corosync-", "pcs")) and lookup(page) is not None:
+        return context.execute([page, "--help"], "")
+    return context.fail(f"No manual entry for {page}", 16)
+
+
+_MOST, _PLACES = Decimal("1e30"), 30
+_TRY = "\nTry 'seq --help' for more information."
+
+
+@command("seq")
+def seq(context: MachineContext, arguments: list[str]) -> int:
+    """seq [-w] [-s SEPARATOR] [-f FORMAT] [FIRST [STEP]] LAST"""
+    begin = next((n for n, word in enumerate(arguments) if re.match(r"-[.\d]", word)), len(arguments))
+    parsed = getopt("seq", arguments[:begin], "ws:f:", ("equal-width", "separator=", "format="), permute=False)
+    words = parsed.operands + arguments[begin:]
+    numbers = [_parse_number(word) for word in words]
+    if not 1 <= len(numbers) <= 3:
+        raise CommandUsageError(f"seq: extra operand '{words[3]}'{_TRY}" if numbers else f"seq: missing operand{_TRY}")
+    first = numbers[0] if len(numbers) > 1 else Decimal(1)
+    step = numbers[1] if len(numbers) > 2 else Decimal(1)
+    last = numbers[-1]
+    if not step:
+        raise CommandUsageError(f"seq: invalid Zero increment value: '{words[1]}'{_TRY}")
+    count = max(int((last - first) / step) + 1, 0) if (last - first) / step >= 0 else 0
+    places = max(_count_decimals(first), _count_decimals(step))
+    width = max(len(f"{value:.{places}f}") for value in (first, last)) if parsed.has("w", "equal-width") else 0
+    form = parsed.get("f") or parsed.get("format")
+    if form and not re.fullmatch(r"(?:[^%]|%%)*%[-+ 0#]*\d*(?:\.\d*)?[aefgAEFG](?:[^%]|%%)*", form):
+        raise CommandUsageError(
+            f"seq: format '{form}' has no % directive" if "%" not in form else f"seq: format '{form}'"
+        )
+    spend(count, count * measure_format(*re.findall(r"\d+", form)))
+    numbers = [first + step * number for number in range(count)]
+    formatted = [form % value if form else f"{value:.{places}f}".zfill(width) for value in numbers]
+    separator = parsed.get("s") or parsed.get("separator", "\n")
+    context.out(separator.join(formatted) + "\n" if formatted else "")
+    return 0
+
+
+def _parse_number(text: str) -> Decimal:
+    try:
+        number = Decimal(text)
+    except InvalidOperation:
+        number = Decimal("nan")
+    if not number.is_finite() or abs(number) > _MOST or _count_decimals(number) > _PLACES:
+        raise CommandUsageError(f"seq: invalid floating point argument: '{text}'{_TRY}")
+    return number
+
+
+def _count_decimals(number: Decimal) -> int:
+    """Count the decimal places in a number as written."""
+    exponent = number.as_tuple().exponent
+    return max(-exponent, 0) if isinstance(exponent, int) else 0

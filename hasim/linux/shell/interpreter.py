@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from hasim.linux.execution_budget import enter_nested, get_cached, spend
 from hasim.linux.filesystem import FileType, normalize_path
 from hasim.linux.posix_regex import PatternError, compile_pattern
-from hasim.linux.shell import globbing
+from hasim.linux.shell import globbing, syntax_tree
 from hasim.linux.shell.arithmetic import ShellArithmeticError
 from hasim.linux.shell.conditions import NUMERIC, evaluate_binary, evaluate_unary
 from hasim.linux.shell.expansion import ExpansionError, WordExpander
@@ -25,25 +25,6 @@ from hasim.linux.shell.state import (
     ShellState,
     collect,
 )
-from hasim.linux.shell.syntax_tree import (
-    AndOrList,
-    ArithmeticCommand,
-    ArithmeticForLoop,
-    CaseCommand,
-    Command,
-    CommandGroup,
-    CommandList,
-    CompoundCondition,
-    Condition,
-    ConditionalCommand,
-    ForLoop,
-    FunctionDefinition,
-    IfCommand,
-    Pipeline,
-    Redirect,
-    SimpleCommand,
-    WhileLoop,
-)
 from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
 
 _COMMAND = 40
@@ -52,14 +33,14 @@ NOT_FOUND, NOT_EXECUTABLE = 127, 126
 
 
 _Compound = (
-    CommandGroup
-    | IfCommand
-    | ForLoop
-    | WhileLoop
-    | CaseCommand
-    | ConditionalCommand
-    | ArithmeticCommand
-    | ArithmeticForLoop
+    syntax_tree.CommandGroup
+    | syntax_tree.IfCommand
+    | syntax_tree.ForLoop
+    | syntax_tree.WhileLoop
+    | syntax_tree.CaseCommand
+    | syntax_tree.ConditionalCommand
+    | syntax_tree.ArithmeticCommand
+    | syntax_tree.ArithmeticForLoop
 )
 Builtin = Callable[["ShellInterpreter", list[str], CommandStreams], int]
 BUILTINS: dict[str, Builtin] = {}
@@ -108,7 +89,7 @@ class ShellInterpreter:
 
     # -- lists -------------------------------------------------------------------------------------------------
 
-    def run_sequence(self, tree: CommandList, streams: CommandStreams) -> int:
+    def run_sequence(self, tree: syntax_tree.CommandList, streams: CommandStreams) -> int:
         """Run the lists of a sequence in order and return the status of the last."""
         if tree.background:
             raise UnsupportedSyntaxError("commands in the background (&)")
@@ -116,7 +97,7 @@ class ShellInterpreter:
             self._and_or(item, streams)
         return self.state.status
 
-    def _and_or(self, tree: AndOrList, streams: CommandStreams) -> None:
+    def _and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
         self._pipeline(tree.first, streams)
         last = not tree.rest
         for index, (operator, pipeline) in enumerate(tree.rest):
@@ -128,7 +109,7 @@ class ShellInterpreter:
         if last and self.state.status and "errexit" in self.state.options and not self.guarded:
             raise ShellExit(self.state.status)
 
-    def _pipeline(self, tree: Pipeline, streams: CommandStreams) -> None:
+    def _pipeline(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> None:
         begun = self.host.now
         if not tree.commands:
             status = 0
@@ -142,7 +123,7 @@ class ShellInterpreter:
                 raise UnsupportedSyntaxError("the variable TIMEFORMAT")
             streams.err(_format_times(self.host.now - begun, tree.timed == "-p"))
 
-    def _piped(self, tree: Pipeline, streams: CommandStreams) -> int:
+    def _piped(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> int:
         """Run the commands of a pipeline sequentially in subshells, passing each one's output to the next."""
         status, stdin = 0, streams.stdin
         failed = 0
@@ -169,7 +150,7 @@ class ShellInterpreter:
         except LoopJump:
             return 0
 
-    def substitute(self, body: CommandList, streams: CommandStreams) -> str:
+    def substitute(self, body: syntax_tree.CommandList, streams: CommandStreams) -> str:
         """Return the standard output of commands, for ``$(...)``."""
         pieces: list[str] = []
         status = self.run_subshell(lambda inner, s: inner.run_sequence(body, s), streams.with_sink(1, collect(pieces)))
@@ -178,14 +159,14 @@ class ShellInterpreter:
 
     # -- commands ----------------------------------------------------------------------------------------------
 
-    def run_command(self, tree: Command, streams: CommandStreams) -> int:
+    def run_command(self, tree: syntax_tree.Command, streams: CommandStreams) -> int:
         """Run one command and return its status. If an expansion fails, the rest of the line is skipped, as in bash."""
         spend(_COMMAND)
         try:
             with enter_nested():
-                if isinstance(tree, SimpleCommand):
+                if isinstance(tree, syntax_tree.SimpleCommand):
                     return self._simple(tree, streams)
-                if isinstance(tree, FunctionDefinition):
+                if isinstance(tree, syntax_tree.FunctionDefinition):
                     self.state.functions[tree.name] = tree.body
                     return 0
                 return self._compound(tree, self._redirected(tree.redirects, streams))
@@ -200,21 +181,21 @@ class ShellInterpreter:
             raise LineAborted(1) from None
 
     def _compound(self, tree: _Compound, streams: CommandStreams) -> int:
-        if isinstance(tree, CommandGroup):
+        if isinstance(tree, syntax_tree.CommandGroup):
             if tree.subshell:
                 return self.run_subshell(lambda inner, s: inner.run_sequence(tree.body, s), streams)
             return self.run_sequence(tree.body, streams)
-        if isinstance(tree, IfCommand):
+        if isinstance(tree, syntax_tree.IfCommand):
             return self._if(tree, streams)
-        if isinstance(tree, ForLoop):
+        if isinstance(tree, syntax_tree.ForLoop):
             return self._for(tree, streams)
-        if isinstance(tree, WhileLoop):
+        if isinstance(tree, syntax_tree.WhileLoop):
             return self._while(tree, streams)
-        if isinstance(tree, CaseCommand):
+        if isinstance(tree, syntax_tree.CaseCommand):
             return self._case(tree, streams)
-        if isinstance(tree, ConditionalCommand):
+        if isinstance(tree, syntax_tree.ConditionalCommand):
             return self._conditional(tree, streams)
-        if isinstance(tree, ArithmeticCommand):
+        if isinstance(tree, syntax_tree.ArithmeticCommand):
             return self._calculated(lambda: int(self._expander(streams).calculate(tree.expression) == 0), streams)
         return self._calculated(lambda: self._counting(tree, streams), streams)
 
@@ -226,14 +207,14 @@ class ShellInterpreter:
             streams.err(f"{self.state.name}: ((: {fault}\n")
             return 1
 
-    def _conditional(self, tree: ConditionalCommand, streams: CommandStreams) -> int:
+    def _conditional(self, tree: syntax_tree.ConditionalCommand, streams: CommandStreams) -> int:
         try:
             return int(not self._true(tree.condition, self._expander(streams), streams))
         except PatternError:
             return 2
 
-    def _true(self, condition: Condition, expander: WordExpander, streams: CommandStreams) -> bool:
-        if isinstance(condition, CompoundCondition):
+    def _true(self, condition: syntax_tree.Condition, expander: WordExpander, streams: CommandStreams) -> bool:
+        if isinstance(condition, syntax_tree.CompoundCondition):
             holds = (self._true(part, expander, streams) for part in condition.parts)
             return not next(holds) if condition.operator == "!" else (any if condition.operator == "||" else all)(holds)
         left = expander.expand_text(condition.operands[0])
@@ -257,7 +238,7 @@ class ShellInterpreter:
                 return False
         return evaluate_binary(self.host.tree, self.state.cwd, left, condition.operator, right)
 
-    def _counting(self, tree: ArithmeticForLoop, streams: CommandStreams) -> int:
+    def _counting(self, tree: syntax_tree.ArithmeticForLoop, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         expander.calculate(tree.start)
         first = True
@@ -271,21 +252,21 @@ class ShellInterpreter:
 
         return self._loop(another, tree.body, streams)
 
-    def _if(self, tree: IfCommand, streams: CommandStreams) -> int:
+    def _if(self, tree: syntax_tree.IfCommand, streams: CommandStreams) -> int:
         for condition, body in tree.clauses:
             if self._holds(condition, streams):
                 return self.run_sequence(body, streams)
         self.state.status = 0
         return self.run_sequence(tree.otherwise, streams)
 
-    def _holds(self, condition: CommandList, streams: CommandStreams) -> bool:
+    def _holds(self, condition: syntax_tree.CommandList, streams: CommandStreams) -> bool:
         self.guarded += 1
         try:
             return self.run_sequence(condition, streams) == 0
         finally:
             self.guarded -= 1
 
-    def _for(self, tree: ForLoop, streams: CommandStreams) -> int:
+    def _for(self, tree: syntax_tree.ForLoop, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         values = list(self.state.positional) if tree.words is None else expander.expand_fields(tree.words)
         remaining = iter(values)
@@ -298,10 +279,10 @@ class ShellInterpreter:
 
         return self._loop(another, tree.body, streams)
 
-    def _while(self, tree: WhileLoop, streams: CommandStreams) -> int:
+    def _while(self, tree: syntax_tree.WhileLoop, streams: CommandStreams) -> int:
         return self._loop(lambda: self._holds(tree.condition, streams) != tree.until, tree.body, streams)
 
-    def _loop(self, another: Callable[[], bool], body: CommandList, streams: CommandStreams) -> int:
+    def _loop(self, another: Callable[[], bool], body: syntax_tree.CommandList, streams: CommandStreams) -> int:
         self.loops += 1
         try:
             status = 0
@@ -317,7 +298,7 @@ class ShellInterpreter:
         finally:
             self.loops -= 1
 
-    def _case(self, tree: CaseCommand, streams: CommandStreams) -> int:
+    def _case(self, tree: syntax_tree.CaseCommand, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         subject = expander.expand_text(tree.word)
         for choices, body in tree.clauses:
@@ -331,7 +312,7 @@ class ShellInterpreter:
 
     # -- simple commands ---------------------------------------------------------------------------------------
 
-    def _simple(self, tree: SimpleCommand, streams: CommandStreams) -> int:
+    def _simple(self, tree: syntax_tree.SimpleCommand, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         self.substituted = 0
         words = self._unaliased(expander.expand_fields(tree.words))
@@ -412,7 +393,7 @@ class ShellInterpreter:
                 return path
         return ""
 
-    def _redirected(self, redirects: tuple[Redirect, ...], streams: CommandStreams) -> CommandStreams:
+    def _redirected(self, redirects: tuple[syntax_tree.Redirect, ...], streams: CommandStreams) -> CommandStreams:
         return Redirector(self.host, self.state, self._expander(streams)).apply(redirects, streams)
 
 
@@ -425,5 +406,5 @@ def _format_times(real: float, portable: bool) -> str:
     )
 
 
-def _runner(command: Command) -> Callable[[ShellInterpreter, CommandStreams], int]:
+def _runner(command: syntax_tree.Command) -> Callable[[ShellInterpreter, CommandStreams], int]:
     return lambda inner, streams: inner.run_command(command, streams)

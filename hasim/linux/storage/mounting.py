@@ -10,20 +10,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from hasim.linux import mount_table
 from hasim.linux.drbd import is_writable
 from hasim.linux.events import DrbdGenerationChanged, MachineOff
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
-from hasim.linux.mount_table import (
-    MountEntry,
-    add_mount,
-    find_mount,
-    is_block_device,
-    is_local,
-    list_mounts,
-    list_submounts,
-    remove_mount,
-)
 from hasim.linux.mutable_world import on
 from hasim.linux.process import find_pids
 from hasim.linux.storage.device_paths import can_reach, get_drbd_volume_key, get_volume_key, read_volume, resolve_device
@@ -43,24 +34,24 @@ class MountError(Exception):
     """A failed mount. The message is the part of mount(8)'s output after the directory."""
 
 
-def mount(stage: MutableWorld, node: str, entry: MountEntry) -> None:
+def mount(stage: MutableWorld, node: str, entry: mount_table.MountEntry) -> None:
     """Mount a device or a virtual file system. Raises MountError."""
     machine = stage.machines[node]
     if not machine.files.is_dir(entry.directory):
         raise MountError("mount point does not exist.")
-    if not is_local(entry.device, entry.fstype):
-        stage.machines[node] = add_mount(machine, entry, stage.now)
+    if not mount_table.is_local(entry.device, entry.fstype):
+        stage.machines[node] = mount_table.add_mount(machine, entry, stage.now)
         return
-    if not is_block_device(machine, entry.device):
+    if not mount_table.is_block_device(machine, entry.device):
         raise MountError(f"special device {entry.device} does not exist.")
     key = get_volume_key(stage, node, entry.device)
     volume = _check_mountable(stage, node, entry, key)
     resolved = replace(entry, fstype=volume.fstype or entry.fstype)
-    stage.machines[node] = add_mount(machine, resolved, stage.now)
+    stage.machines[node] = mount_table.add_mount(machine, resolved, stage.now)
     _attach(stage, node, resolved, key, volume)
 
 
-def _check_mountable(stage: MutableWorld, node: str, entry: MountEntry, key: str) -> Volume:
+def _check_mountable(stage: MutableWorld, node: str, entry: mount_table.MountEntry, key: str) -> Volume:
     """Return the volume to mount. Raises MountError if it cannot be mounted."""
     if not can_reach(stage, node, key):
         raise MountError(f"can't read superblock on {entry.device}.")
@@ -94,31 +85,33 @@ def find_holders(machine: Machine, directory: str) -> list[int]:
         return path == directory or path.startswith(start)
 
     exported = is_serving(machine) and any(is_inside(entry.directory) for entry in list_exports(machine))
-    bound = any(entry.fstype == "none" and is_inside(entry.device) for entry in list_mounts(machine))
+    bound = any(entry.fstype == "none" and is_inside(entry.device) for entry in mount_table.list_mounts(machine))
     pids = [entry.pid for entry in machine.processes.by_pid.values() if any(map(is_inside, entry.command.split()))]
     return [0, *pids] if exported or bound else pids
 
 
-def unmount(stage: MutableWorld, node: str, entry: MountEntry) -> None:
+def unmount(stage: MutableWorld, node: str, entry: mount_table.MountEntry) -> None:
     """Unmount a file system and write its files back to the volume."""
-    is_last = [other for other in list_mounts(stage.machines[node]) if other.directory == entry.directory] == [entry]
-    stage.machines[node] = remove_mount(stage.machines[node], entry, stage.now)
+    is_last = [
+        other for other in mount_table.list_mounts(stage.machines[node]) if other.directory == entry.directory
+    ] == [entry]
+    stage.machines[node] = mount_table.remove_mount(stage.machines[node], entry, stage.now)
     if is_last:
         _detach(stage, node, entry.directory)
 
 
 def unmount_all(stage: MutableWorld, node: str, directory: str) -> None:
     """Unmount everything at or below a directory, innermost first."""
-    for entry in reversed(list_submounts(stage.machines[node], directory)):
+    for entry in reversed(mount_table.list_submounts(stage.machines[node], directory)):
         unmount(stage, node, entry)
-    while (last := find_mount(stage.machines[node], directory)) is not None:
+    while (last := mount_table.find_mount(stage.machines[node], directory)) is not None:
         unmount(stage, node, last)
 
 
 # -- volume contents --
 
 
-def _attach(stage: MutableWorld, node: str, entry: MountEntry, key: str, volume: Volume) -> None:
+def _attach(stage: MutableWorld, node: str, entry: mount_table.MountEntry, key: str, volume: Volume) -> None:
     """Replace the contents of the mount point with the volume's files."""
     if (node, entry.directory) in stage.storage.attached:
         return

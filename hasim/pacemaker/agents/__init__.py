@@ -9,13 +9,6 @@ monitoring a stopped one returns NOT_RUNNING.
 """
 
 from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    UNIMPLEMENTED,
     ActionOutcome,
     ActionPending,
     ActionResult,
@@ -27,6 +20,7 @@ from hasim.pacemaker.agents.base import (
     list_agents,
     register_agent,
 )
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED, UNIMPLEMENTED
 
 __all__ = [
     "ERROR",

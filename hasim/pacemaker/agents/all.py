@@ -6,7 +6,7 @@ from importlib import import_module
 from pkgutil import walk_packages
 
 from hasim.pacemaker import agents
-from hasim.pacemaker.agents.base import list_agents
+from hasim.pacemaker.agents import list_agents
 
 __all__ = ["list_agents"]
 

@@ -1,4 +1,4 @@
-"""The base class of resource agents, their exit statuses, and the registry of agents."""
+"""The base class of resource agents, the results of their actions, and the registry of agents."""
 
 from __future__ import annotations
 
@@ -6,13 +6,12 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
+from hasim.pacemaker.agents.ocf import UNIMPLEMENTED
+
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
     from hasim.pacemaker.daemon_state import OperationRequest
     from hasim.pacemaker.world import MutableCluster
-
-OK, ERROR, UNIMPLEMENTED, NOT_INSTALLED, NOT_CONFIGURED, NOT_RUNNING, PROMOTED = 0, 1, 3, 5, 6, 7, 8
-"""Exit statuses of the OCF resource agent API."""
 
 ACTIONS = ("start", "stop", "monitor", "promote", "demote", "notify", "reload", "migrate_to", "migrate_from")
 DEFAULT_TIMEOUT = 20

@@ -10,19 +10,8 @@ from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import list_mounts, with_device
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.daemons import attributes
 
 QUICK, START, PROMOTE = 60, 1100, 120
@@ -32,7 +21,7 @@ SCORES = "5 10 1000 10000"
 
 @register_agent("ocf:linbit:drbd")
 class Drbd(ResourceAgent):
-    """ocf:linbit:drbd."""
+    """ocf:linbit:drbd: a replicated device whose promotion scores reflect which replicas are up to date."""
 
     fits_any_server = False
     has_metadata = False

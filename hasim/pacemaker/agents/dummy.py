@@ -5,18 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 
 DURATION = 30
 SLEEPERS = ("monitor", "start", "stop", "migrate_to", "migrate_from", "reload-agent")
@@ -27,7 +17,7 @@ COLLISION = "alternate universe collision"
 
 @register_agent("ocf:pacemaker:Dummy")
 class Dummy(ResourceAgent):
-    """ocf:pacemaker:Dummy."""
+    """ocf:pacemaker:Dummy: a resource that is only a state file. Deleting the file makes it fail."""
 
     directory = "/run"
     parameters: tuple[str, ...] = ("state", "passwd", "fake", "op_sleep", "fail_start_on", "envfile")

@@ -12,19 +12,8 @@ from hasim.linux.mount_table import MountEntry, find_mount, is_block_device, is_
 from hasim.linux.process import KILL, TERM, kill
 from hasim.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.linux.storage.mounting import MountError, find_holders, mount, unmount_all
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.pacemaker.records import DoubleMountRecord
 
 START, MONITOR, STOP = 180, 60, 120
@@ -50,7 +39,7 @@ def fail_mount(device: str, directory: str) -> ActionResult:
 
 @register_agent("ocf:heartbeat:Filesystem")
 class Filesystem(ResourceAgent):
-    """ocf:heartbeat:Filesystem."""
+    """ocf:heartbeat:Filesystem: a mount. In a split brain, two machines can write to the same disk."""
 
     fits_any_server = False
     parameters = (

@@ -6,24 +6,15 @@ import ipaddress
 from collections.abc import Mapping
 
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 
 START, MONITOR, STOP, PROBE = 150, 80, 110, 100
 
 
 @register_agent("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 class IPaddr2(ResourceAgent):
-    """ocf:heartbeat:IPaddr2, also by its older name."""
+    """ocf:heartbeat:IPaddr2: an additional address on an interface. Duplicates on other machines are not detected."""
 
     parameters = ("ip", "nic", "cidr_netmask", "broadcast", "iflabel", "arp_count", "arp_interval", "arp_bg")
 

@@ -6,17 +6,8 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
 
 DIRECTORY = "/etc/init.d"
 ACTION, STATUS = 150, 30

@@ -10,20 +10,8 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    UNIMPLEMENTED,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED, UNIMPLEMENTED
 from hasim.pacemaker.daemons import attributes
 
 QUICK, START, STOP, PROMOTE = 120, 1300, 1200, 1500

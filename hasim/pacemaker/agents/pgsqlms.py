@@ -9,18 +9,8 @@ from hasim.linux import postgres
 from hasim.linux.machine import Machine
 from hasim.linux.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, SHUT_DOWN, SIGNAL
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.daemons import attributes
 
 ARGUMENTS, FAILED_PROMOTED = 2, 9

@@ -7,18 +7,8 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.pacemaker.daemons import attributes
 
 if TYPE_CHECKING:
@@ -52,7 +42,7 @@ def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
 
 @register_agent("ocf:pacemaker:ping")
 class Ping(ResourceAgent):
-    """ocf:pacemaker:ping."""
+    """ocf:pacemaker:ping: stores the number of reachable hosts in a node attribute. A count of 0 is not a failure."""
 
     wide = True
     parameters = (

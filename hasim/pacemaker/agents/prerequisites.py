@@ -14,22 +14,15 @@ from typing import Final
 
 from hasim.cib import Element
 from hasim.cib.cache import cache_by_identity
+from hasim.cib.ids import References
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.references import References
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_boolean
 from hasim.linux.process import Process
 from hasim.linux.storage.device_paths import get_mapper_path
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    ActionResult,
-    AgentCall,
-    find_agent,
-    is_running,
-)
+from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent, is_running
 from hasim.pacemaker.agents.filesystem import fail_missing_device, fail_mount
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED
 from hasim.pacemaker.primitives import list_primitives_in, read_parameters
 
 FILES: Final = frozenset(

@@ -7,23 +7,13 @@ from collections.abc import Mapping
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-)
-from hasim.pacemaker.agents.base import register_agent as register
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 
 QUICK = 60
 
 
-@register("ocf:heartbeat:anything")
+@register_agent("ocf:heartbeat:anything")
 class AnythingAgent(ResourceAgent):
     """ocf:heartbeat:anything: a program that is put into the background and watched by its process id."""
 
@@ -90,7 +80,7 @@ class StateFileAgent(ResourceAgent):
         call.set_machine(machine.with_file(path, "", now=call.stage.now) if up else machine.without_file(path))
 
 
-@register("ocf:heartbeat:MailTo")
+@register_agent("ocf:heartbeat:MailTo")
 class MailTo(StateFileAgent):
     """ocf:heartbeat:MailTo: a mail whenever it starts or stops. The mail is a line in the system's log."""
 
@@ -121,7 +111,7 @@ class MailTo(StateFileAgent):
         return ActionResult(OK, after=QUICK)
 
 
-@register("ocf:heartbeat:Delay")
+@register_agent("ocf:heartbeat:Delay")
 class DelayAgent(StateFileAgent):
     """ocf:heartbeat:Delay: each action takes a configurable number of seconds."""
 

@@ -5,17 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.daemons import attributes
 
 DURATION = 60

@@ -10,17 +10,9 @@ from typing import ClassVar
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    FENCE_STUB,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.base import FENCE_STUB
+from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.pacemaker.daemon_state import ExecutorState
 from hasim.pacemaker.fencing.agents import (
     DEFAULT_RETRIES,

@@ -18,18 +18,8 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.libvirt import MOVED
 from hasim.linux.machine import Machine
 from hasim.linux.process import Process, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_RUNNING,
-    OK,
-    PROMOTED,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.agents.prerequisites import check_prerequisites, find_dependent_processes
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.remote.guest import INSIDE, read_container_spec, read_guest_spec

@@ -6,18 +6,8 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.services import systemd
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
 
 ASK, NEXT_LOOK = 30, 500
 """Durations in ms: a query of a unit's state; between two checks whether a job has ended."""

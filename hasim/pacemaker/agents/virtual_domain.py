@@ -8,19 +8,8 @@ from hasim.cib.values import is_true
 from hasim.linux import libvirt
 from hasim.linux.libvirt import DomainError, find_process, parse_disks, parse_name
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.pacemaker.records import DoubleMountRecord
 from hasim.pacemaker.remote.guest import INSIDE, read_guest_spec
 

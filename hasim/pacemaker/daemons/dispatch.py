@@ -8,24 +8,11 @@ from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.corosync.totem import get_delivery_delay
 from hasim.pacemaker.daemon_state import ActiveTransition, OperationRequest, get_controller, set_controller
-from hasim.pacemaker.daemons import attributes, executor
+from hasim.pacemaker.daemons import attributes, executor, operation_history
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.controller import list_controllers, log, schedule_exit
 from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
-from hasim.pacemaker.daemons.operation_history import (
-    PENDING,
-    PENDING_RC,
-    build_entry,
-    describe_rc,
-    drop_entries,
-    drop_history,
-    get_entry_id,
-    get_history,
-    get_node_id,
-    is_failure,
-    store_result,
-)
 from hasim.pacemaker.daemons.status_edits import put_operation, put_resource, put_state
 from hasim.pacemaker.daemons.transition_engine import confirm
 from hasim.pacemaker.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
@@ -75,12 +62,12 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
         log(stage, host, "do_lrm_invoke", text, "error")
         outcome = OperationResult(request, 1, NOT_CONNECTED, "Local node has no connection to remote", stage.time, 0)
-        store_result(stage, node, outcome, host)
+        operation_history.store_result(stage, node, outcome, host)
         stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
     if request.operation in MOVING:
         executor.cancel(stage, node, request.resource)
-    known = request.resource in get_history(stage, node)
+    known = request.resource in operation_history.get_history(stage, node)
     text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(stage, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
@@ -131,11 +118,11 @@ def _record_pending(stage: MutableCluster, node: str, request: OperationRequest)
     host = find_router_node(stage, node)
     if not stage.dialect.records_pending or not host or stage.stacks[host].cib is None:
         return
-    name = get_entry_id(stage.dialect, request)
-    pending = OperationResult(request, PENDING_RC, PENDING, "", stage.time, 0)
-    element = build_entry(stage, node, name, pending, -1)
-    node_id = get_node_id(stage, node)
-    history = get_history(stage, node).get(request.resource)
+    name = operation_history.get_entry_id(stage.dialect, request)
+    pending = OperationResult(request, operation_history.PENDING_RC, operation_history.PENDING, "", stage.time, 0)
+    element = operation_history.build_entry(stage, node, name, pending, -1)
+    node_id = operation_history.get_node_id(stage, node)
+    history = operation_history.get_history(stage, node).get(request.resource)
     if history is None:
         names = {"id": request.resource, "type": request.type, "class": request.agent_class}
         history = replace(element, tag="lrm_resource", attributes=names | {"provider": request.provider})
@@ -153,7 +140,7 @@ def _cancel(stage: MutableCluster, dc: str, run: ActiveTransition, action: Graph
         task = action.attributes.get("CRM_meta_operation", "monitor")
         name = f"{action.primitive.id}_{task}_{action.interval_ms}"
         executor.cancel(stage, action.node, action.primitive.id, name)
-        drop_entries(stage, action.node, action.primitive.id, frozenset({name}))
+        operation_history.drop_entries(stage, action.node, action.primitive.id, frozenset({name}))
     confirm(stage, dc, run.number, action.id)
 
 
@@ -161,7 +148,7 @@ def _delete(stage: MutableCluster, dc: str, run: ActiveTransition, action: Graph
     """Delete a resource's history on its node."""
     if action.primitive is not None:
         executor.unregister(stage, action.node, action.primitive.id)
-        drop_history(stage, action.node, action.primitive.id)
+        operation_history.drop_history(stage, action.node, action.primitive.id)
     confirm(stage, dc, run.number, action.id)
 
 
@@ -170,7 +157,7 @@ def _clear_failcount(stage: MutableCluster, dc: str, run: ActiveTransition, acti
     if action.primitive is not None:
         resource = action.primitive.id
         clear_fail_counts(stage, dc, action.node, resource, cause="expired")
-        drop_entries(stage, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
+        operation_history.drop_entries(stage, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
     confirm(stage, dc, run.number, action.id)
 
 
@@ -195,7 +182,7 @@ def _shut_down(stage: MutableCluster, dc: str, run: ActiveTransition, action: Gr
     The action is confirmed when the controller has gone. The DC's own controller exits after the rest of the
     transition.
     """
-    node_id = get_node_id(stage, action.node)
+    node_id = operation_history.get_node_id(stage, action.node)
     update_status(stage, dc, lambda section: put_state(section, node_id, {"expected": "down"}))
     if action.node == dc:
         set_controller(stage, dc, run=replace(run, last=True))
@@ -243,7 +230,7 @@ def on_result_delivered(stage: MutableCluster, event: ScheduledEvent[events.Resu
 
 def _store(stage: MutableCluster, node: str, outcome: OperationResult) -> None:
     """Add a result to the history and let the DC evaluate it."""
-    store_result(stage, node, outcome)
+    operation_history.store_result(stage, node, outcome)
     stage.emit(events.OperationResultRecorded(result=outcome), node)
 
 
@@ -251,7 +238,7 @@ def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationR
     request = outcome.request
     timed_out = outcome.status == executor.TIMED_OUT
     summary = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(
-        outcome.status, describe_rc(outcome.rc)
+        outcome.status, operation_history.describe_rc(outcome.rc)
     )
     after = f" after {request.timeout // 1000}s" if timed_out else ""
     reason = f" ({outcome.reason})" if outcome.reason else ""
@@ -262,7 +249,7 @@ def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationR
     end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
     end += "" if timed_out else f" rc={outcome.rc}"
     log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
-    has_failed = is_failure(outcome)
+    has_failed = operation_history.is_failure(outcome)
     record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
     if outcome.status == COMPLETE or has_failed:
         text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"

@@ -7,16 +7,8 @@ from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import get_controller, get_corosync, set_controller
-from hasim.pacemaker.daemons import status_edits
+from hasim.pacemaker.daemons import cibstore, status_edits
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, merge, write_all
-from hasim.pacemaker.daemons.cibstore import (
-    find_newest,
-    get_cib,
-    synchronise,
-    update_configuration,
-    update_root,
-    update_status,
-)
 from hasim.pacemaker.daemons.controller import (
     add_nodes,
     announce_features,
@@ -136,12 +128,12 @@ def join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
     members = [name for name in list_controllers(stage, dc) if stage.stacks[name].cib is not None]
     new = [name for name in members if not get_controller(stage, name).joined]
     set_state(stage, dc, "S_FINALIZE_JOIN")
-    source = find_newest(stage, members, dc)
+    source = cibstore.find_newest(stage, members, dc)
     replaced = len({id(stage.stacks[name].cib) for name in members}) > 1
     if replaced:
         text = f"Finalizing join for {len(members)} nodes (sync'ing CIB from {source})"
         log(stage, dc, "do_dc_join_finalize", text)
-        synchronise(stage, members, source)
+        cibstore.synchronise(stage, members, source)
     set_controller(stage, dc, expects=get_controller(stage, dc).expects | set(members))
     for name in new:
         set_controller(stage, name, joined=True, dc=dc, expects=get_controller(stage, name).expects | {dc})
@@ -149,7 +141,7 @@ def join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
             set_state(stage, name, "S_NOT_DC")
             stage.record(JoinRecord(stage.time, name, f"{name} has joined the cluster of {dc}", dc=dc))
     add_nodes(stage, dc)
-    bare = not get_cib(stage, dc).status.children
+    bare = not cibstore.get_cib(stage, dc).status.children
     _announce_dc(stage, dc, event.data.takeover)
     _write_states(stage, dc, members, members if source != dc else new)
     _write_attributes(stage, dc, new, replaced or bare)
@@ -160,12 +152,12 @@ def _announce_dc(stage: MutableCluster, dc: str, takeover: bool) -> None:
     """Write the DC and whether there is quorum to the CIB's root, and set the DC's cluster properties."""
     quorum = "1" if get_corosync(stage, dc).quorate else "0"
     if takeover or get_controller(stage, dc).transitions == 0:
-        update_configuration(stage, dc, _add_dc_properties(stage, dc), "crmd", "hacluster")
-    update_root(stage, dc, have_quorum=quorum, dc_uuid=get_node_id(stage, dc))
+        cibstore.update_configuration(stage, dc, _add_dc_properties(stage, dc), "crmd", "hacluster")
+    cibstore.update_root(stage, dc, have_quorum=quorum, dc_uuid=get_node_id(stage, dc))
 
 
 def _add_dc_properties(stage: MutableCluster, dc: str) -> Cib:
-    cib = get_cib(stage, dc)
+    cib = cibstore.get_cib(stage, dc)
     wanted = {
         "have-watchdog": "false" if stage.stacks[dc].sbd is None else "true",
         "dc-version": _format_dc_version(stage, dc),
@@ -218,7 +210,9 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
     last = dc if stage.dialect.publishes_feature_sets else ""
     ids = {get_node_id(stage, name): name for name in sorted(members, key=lambda name: name == last)}
     others = [
-        element for element in get_cib(stage, dc).status.children if element.id not in ids and not is_remote(element)
+        element
+        for element in cibstore.get_cib(stage, dc).status.children
+        if element.id not in ids and not is_remote(element)
     ]
     for state in others:
         _record_lost_counts(stage, state)
@@ -238,7 +232,7 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
             section = _mark_down(stage, section, state.id, state.get("uname") in unexpected)
         return section
 
-    update_status(stage, dc, edit)
+    cibstore.update_status(stage, dc, edit)
 
 
 def _build_presence_attributes(stage: MutableCluster, present: bool) -> dict[str, str | None]:
@@ -304,7 +298,7 @@ def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent[events.M
                 stage.time, dc, f"the partition of {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate
             )
         )
-        update_root(stage, dc, have_quorum="1" if quorate else "0")
+        cibstore.update_root(stage, dc, have_quorum="1" if quorate else "0")
         abort(stage, dc, "Quorum change", delay=AFTER_JOIN)
     if rivals:
         hold_election(stage, dc)
@@ -320,7 +314,7 @@ def record_node_loss(
     The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
     """
     node_id = _find_node_id(stage, dc, name)
-    state = status_edits.find_node_state(get_cib(stage, dc).status, node_id) if stage.stacks[dc].cib else None
+    state = status_edits.find_node_state(cibstore.get_cib(stage, dc).status, node_id) if stage.stacks[dc].cib else None
     if state is None:
         return
     was_up = state.get("join") == "member"
@@ -333,7 +327,7 @@ def record_node_loss(
         section = status_edits.put_state(section, node_id, values)
         return status_edits.put_section(section, node_id, "transient_attributes", None)
 
-    update_status(stage, dc, edit)
+    cibstore.update_status(stage, dc, edit)
     fail_actions_on(stage, dc, name)
     if was_up and not orderly:
         text = f"Stonith/shutdown of node {name} was not expected"

@@ -1,14 +1,16 @@
-"""The scheduler's log lines about a decision: problems that it found, the actions, and the file with its input."""
+"""Log lines about a decision: problems, actions, the input file, and transitions whose actions wait for each other."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.time_formats import MONTHS, to_local_time
 from hasim.pacemaker.daemon_log import log_pacemaker
-from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.daemon_state import ActiveTransition, update_stack
+from hasim.pacemaker.daemons.controller import log
 from hasim.pacemaker.daemons.operation_history import describe_rc
 from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
 from hasim.pacemaker.scheduler.cluster import FailedOperation, WorkingSet
@@ -16,6 +18,8 @@ from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary_text import column_widths, summary_lines
+from hasim.pacemaker.scheduler.transition import Synapse
+from hasim.pacemaker.world import MutableCluster
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
@@ -104,3 +108,33 @@ def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
             if leaf.partial_source is None and leaf.partial_target is None:
                 text = f"{leaf.agent_class} resource {leaf.name} might be active on {len(places)} nodes"
                 yield f"{text} (attempting recovery)"
+
+
+_KINDS = {"rsc_op": "resource", "pseudo_event": "pseudo", "crm_event": "cluster"}
+
+
+def log_terminated(stage: MutableCluster, dc: str, run: ActiveTransition) -> None:
+    """Log that the transition has failed, and list its actions with their inputs.
+
+    Corresponds to `te_graph_trigger` and `pcmk__log_graph`. The different format of Pacemaker 1.1 is not
+    modelled.
+    """
+    log(stage, dc, "te_graph_trigger", "Transition failed: terminated", "warning")
+    if stage.dialect.has_early_daemons:
+        return
+    attributes = run.graph.attributes
+    limits = f"batch-limit={attributes.get('batch-limit', '0')} jobs, "
+    limits += f"network-delay={parse_duration(attributes.get('network-delay', '60s'))}ms"
+    log(stage, dc, "pcmk__log_graph", f"Graph {run.number} with {len(run.graph.actions)} actions: {limits}")
+    for synapse in run.graph.synapses:
+        for line in _format_synapses(synapse, run):
+            log(stage, dc, "log_synapse_action", line)
+
+
+def _format_synapses(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
+    waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
+    for action in synapse.actions:
+        state = "Completed" if action.id in run.confirmed else "Pending"
+        what = f"{state} {_KINDS[action.kind]} op {action.operation_key}"
+        where = f" on {action.node}" if action.node else ""
+        yield f"[Action {action.id:4}]: {what:<50}{where} (priority: {synapse.priority}, waiting: {waiting})"

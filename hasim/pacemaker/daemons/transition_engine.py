@@ -1,9 +1,19 @@
-"""The DC's work: run the scheduler, execute its transition graph, and start over when something new happens."""
+"""The DC's work: run the scheduler, execute its transition graph, and start over when something new happens.
+
+A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
+are
+cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
+search.
+"""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from datetime import tzinfo
+from typing import Final
 
+from hasim.cib import Cib
+from hasim.cib.duration import parse_duration
 from hasim.cib.values import parse_integer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
@@ -19,16 +29,58 @@ from hasim.pacemaker.daemon_state import (
 )
 from hasim.pacemaker.daemons.cibstore import get_cib
 from hasim.pacemaker.daemons.controller import get_cluster_option, is_dc, log, schedule_exit, set_state
-from hasim.pacemaker.daemons.graph_log import log_terminated
-from hasim.pacemaker.daemons.recheck import plan_recheck
-from hasim.pacemaker.daemons.scheduler_cache import schedule_cached
-from hasim.pacemaker.daemons.scheduler_log import log_decision
+from hasim.pacemaker.daemons.scheduler_log import log_decision, log_terminated
 from hasim.pacemaker.records import BanRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.scheduler.decide import Decision, schedule
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.summary import ResourceRow
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
 from hasim.pacemaker.world import MutableCluster
+
+MARGIN = 150
+"""Time in ms from the time that the scheduler gave to the recheck, as measured."""
+
+
+def plan_recheck(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
+    """Schedule the next recheck if the last decision will change by the passing of time alone.
+
+    Pacemaker also runs the scheduler after every cluster-recheck-interval. That is left out here if nothing depends on
+    time, since it changes nothing. In dialect 1.1 the interval is all that counts; since 2.0 the scheduler gives the
+    exact time.
+    """
+    stage.cancel(get_controller(stage, dc).recheck)
+    set_controller(stage, dc, recheck=0)
+    by = cluster.recheck_by
+    if by is None:
+        return
+    wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or 900_000
+    if stage.dialect.rechecks_in_time:
+        wait = min(wait, max(0, int((by - stage.now) * 1000)) + MARGIN)
+    set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
+
+
+MAX_ENTRIES: Final = 64
+"""Number of cached decisions at which the cache is cleared."""
+LARGE: Final = 500
+"""Actions of a decision that is not kept, since it needs some megabytes."""
+
+_cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
+
+
+def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
+    """Call :func:`hasim.pacemaker.scheduler.decide.schedule` with caching. The result must not be modified."""
+    key = cib.version, now, zone
+    known = _cache.get(key)
+    if known is not None and known[0] == cib:
+        return known[1]
+    decision = schedule(cib, now, zone=zone)
+    if len(decision.actions) < LARGE:
+        if len(_cache) >= MAX_ENTRIES:
+            _cache.clear()
+        _cache[key] = cib, decision
+    return decision
+
 
 CALCULATE = 15
 """Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""

@@ -2,9 +2,8 @@
 
 * :mod:`~hasim.pacemaker.fencing.hardware`: power switch, hypervisor and BMCs, as hosts on the network
 * :mod:`~hasim.pacemaker.fencing.agents`: what fence agents do with this hardware
-* :mod:`~hasim.pacemaker.fencing.devices`: the fence devices in the configuration, and which nodes they can fence
+* :mod:`~hasim.pacemaker.fencing.devices`: the configured fence devices, their targets, and which node uses which
 * :mod:`~hasim.pacemaker.fencing.state`: the fencer's in-memory state
-* :mod:`~hasim.pacemaker.fencing.device_selection`: which node uses which device, by topology level
 * :mod:`~hasim.pacemaker.fencing.operation`: a fencing operation from its request to its result
 * :mod:`~hasim.pacemaker.fencing.transition`: how the DC requests fencing, and how it uses the result
 * :mod:`~hasim.pacemaker.fencing.daemon`: the fencer as a process

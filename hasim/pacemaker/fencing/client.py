@@ -5,13 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.fencing.devices import (
-    find_device,
-    find_device_problem,
-    list_capable_devices,
-    list_device_targets,
-    list_registered_devices,
-)
+from hasim.pacemaker.fencing import devices
 from hasim.pacemaker.fencing.operation import confirm_manually, request
 from hasim.pacemaker.fencing.state import FenceOperation, Fencer, clear_history, find_operation
 
@@ -38,20 +32,20 @@ class FencerClient:
         """Return the devices registered with the local fencer; with ``target``, only those that can fence it."""
         self._fencer()
         if not target:
-            return [device.id for device in list_registered_devices(self.stage, self.node)]
-        return [device.id for device in list_capable_devices(self.stage, self.node, target)]
+            return [device.id for device in devices.list_registered_devices(self.stage, self.node)]
+        return [device.id for device in devices.list_capable_devices(self.stage, self.node, target)]
 
     def fence_targets(self, device: str) -> list[str] | None:
         """Return the nodes that a device can fence; None if the device is unknown or cannot be asked."""
         self._fencer()
-        known = find_device(self.stage, self.node, device)
-        return list_device_targets(self.stage, self.node, known) if known is not None else None
+        known = devices.find_device(self.stage, self.node, device)
+        return devices.list_device_targets(self.stage, self.node, known) if known is not None else None
 
     def fence_device_problem(self, device: str) -> str | None:
         """Return why a device does not work, "" if it does; None if the device is unknown."""
         self._fencer()
-        known = find_device(self.stage, self.node, device)
-        return find_device_problem(self.stage, self.node, known) if known is not None else None
+        known = devices.find_device(self.stage, self.node, device)
+        return devices.find_device_problem(self.stage, self.node, known) if known is not None else None
 
     def fence_history(self, target: str = "") -> list[FenceOperation]:
         """The fencing operations, or those against ``target``: first pending ones, then ended ones, newest first."""

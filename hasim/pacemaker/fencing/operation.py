@@ -3,6 +3,9 @@
 The fencer that gets the request asks all fencers of its partition for their devices, and has one of them use a device.
 If that fails, it tries the device again, then another device, then the next topology level. Every fencer that it can
 reach knows of the operation. At the end it emits `FencingEnded`.
+
+With ``stonith-watchdog-timeout`` and no working device, the fencer waits until the target's watchdog must have reset
+it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
 """
 
 from __future__ import annotations
@@ -16,9 +19,7 @@ from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.agents import PAUSE, UNREACHABLE
-from hasim.pacemaker.fencing.device_selection import plan_next_level
-from hasim.pacemaker.fencing.devices import build_call, find_device, list_configured_devices
-from hasim.pacemaker.fencing.self_fencing import can_self_fence, wait_for_reset
+from hasim.pacemaker.fencing.devices import build_call, find_device, list_configured_devices, plan_next_level
 from hasim.pacemaker.fencing.state import (
     FenceAttempt,
     FenceOperation,
@@ -33,7 +34,38 @@ from hasim.pacemaker.records import (
     FenceRequestRecord,
     FenceSuccessRecord,
 )
+from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.pacemaker.world import MutableCluster
+
+AGENT = "fence_watchdog"
+DEVICE = "watchdog"
+"""The id of the implicit watchdog device."""
+PANIC = 1000
+"""Time in ms that a node takes to reset itself on request."""
+
+
+def can_self_fence(stage: MutableCluster, node: str, target: str) -> bool:
+    """Return whether a fencer may rely on the target's watchdog.
+
+    A configured device ``watchdog`` limits that to the nodes in its pcmk_host_list.
+    """
+    if not get_watchdog_timeout(stage, node):
+        return False
+    limits = [device.hosts for device in list_configured_devices(stage, node) if device.type == AGENT]
+    return all(target in hosts for hosts in limits if hosts)
+
+
+def wait_for_reset(stage: MutableCluster, operation: FenceOperation) -> str:
+    """Ask the target to reset itself if it is reachable, and wait; return a line for the fencer's log."""
+    owner, target = operation.owner, operation.target
+    if target in list_fencers(stage, owner):
+        stage.schedule(PANIC, events.SelfFenceDue(stage.machines[target].booted), target)
+    wait = get_watchdog_timeout(stage, owner)
+    waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
+    store_operation(stage, owner, waiting)
+    stage.schedule(wait, events.WatchdogFencingAssumed(operation.id), owner)
+    return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"
+
 
 QUERY, LIST, REPLY, BUSY = 5, 100, 5, 100
 """Durations of a query, of listing a device's targets, of a reply, and of the wait for a busy device, in ms."""

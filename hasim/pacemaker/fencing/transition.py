@@ -11,7 +11,7 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
-from hasim.linux.process import finish as end_process
+from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import get_controller, set_controller
@@ -23,7 +23,7 @@ from hasim.pacemaker.daemons.transition_engine import abort, confirm
 from hasim.pacemaker.fencing.operation import GAVE_UP, NO_DEVICE, request
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 from hasim.pacemaker.records import FencedAliveRecord, PanicRecord
-from hasim.pacemaker.remote.connection import record_fencing as fenced_remote
+from hasim.pacemaker.remote.connection import record_fencing
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.pacemaker.world import MutableCluster
 
@@ -173,7 +173,7 @@ def mark_node_down(stage: MutableCluster, dc: str, target: str) -> None:
     """Set the state of a fenced node to down, and delete its history and its transient attributes."""
     if stage.stacks[dc].cib is None:
         return
-    if fenced_remote(stage, dc, target):
+    if record_fencing(stage, dc, target):
         return
     node_id = _find_node_id(stage, dc, target)
     if not node_id:
@@ -228,8 +228,8 @@ def leave(stage: MutableCluster, event: ScheduledEvent[events.FatalExitDue]) -> 
             stage.stacks[event.node] = replace(stack, launcher=replace(stack.launcher, stopping=True))
         pid = launcher.children.get(role)
         if pid:
-            end_process(stage, event.node, pid, ENDED_BY_FENCING)
-    end_process(stage, event.node, launcher.pid, ENDED_BY_FENCING)
+            finish(stage, event.node, pid, ENDED_BY_FENCING)
+    finish(stage, event.node, launcher.pid, ENDED_BY_FENCING)
 
 
 @on(events.SelfFenceDue)

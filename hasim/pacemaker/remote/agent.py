@@ -11,17 +11,8 @@ from typing import ClassVar
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
 from hasim.linux.reachability import ConnectFailure, connect, resolve
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.remote import connection
 from hasim.pacemaker.remote.daemon import PORT, read_authkey

@@ -2,7 +2,6 @@
 
 * :mod:`~hasim.pacemaker.sbd.disk`: the shared disks, with a slot for the messages to each node
 * :mod:`~hasim.pacemaker.sbd.state`: the settings of sbd, and what the running daemon holds in memory
-* :mod:`~hasim.pacemaker.sbd.health`: whether sbd regards Pacemaker and Corosync on its node as healthy
 * :mod:`~hasim.pacemaker.sbd.daemon`: how sbd starts and ends
 * :mod:`~hasim.pacemaker.sbd.inquisitor`: what sbd checks once a second before it feeds the watchdog
 * :mod:`~hasim.pacemaker.sbd.watchdog_checks`: what Pacemaker requires of sbd if ``stonith-watchdog-timeout`` is set

@@ -6,10 +6,17 @@ from collections.abc import Callable
 
 from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
 from hasim.cib.connection import NotConnectedError
-from hasim.cib.edits.digest import on_disk_digest, versioned_digest
-from hasim.cib.edits.elements import EditError, create_element, delete_element, modify_element, replace_element
-from hasim.cib.edits.patchset import PatchError, apply_patchset, source_version
-from hasim.cib.edits.xpath import XPathError, XPathMatch, select
+from hasim.cib.edits.elements import (
+    EditError,
+    XPathError,
+    XPathMatch,
+    create_element,
+    delete_element,
+    modify_element,
+    replace_element,
+    select,
+)
+from hasim.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options

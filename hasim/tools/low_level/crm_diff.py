@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import CibError, Element, Unsupported, parse_xml, write_xml
-from hasim.cib.edits.digest import versioned_digest
-from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version
+from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version, versioned_digest
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program

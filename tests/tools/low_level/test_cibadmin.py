@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import parse_xml
-from hasim.cib.edits.xpath import XPathError, select
+from hasim.cib.edits.elements import XPathError, select
 from tests.tools.low_level.harness import compare_with_real, run, tutorial_cib
 
 DUMMY = '<primitive id="d" class="ocf" provider="pacemaker" type="Dummy"/>'

@@ -13,14 +13,7 @@ from hasim.linux.mount_table import is_block_device
 from hasim.linux.programs.command import ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.storage.lvm_reports import REPORTS
-from hasim.linux.storage.device_paths import (
-    can_reach,
-    get_volume_key,
-    is_system,
-    list_reachable_groups,
-    read_volume,
-    resolve_device,
-)
+from hasim.linux.storage import device_paths
 from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Volume, VolumeGroup, list_partitions
 from hasim.linux.storage.lvm import (
     LvmError,
@@ -105,17 +98,17 @@ def _make_syntax_error(name: str) -> LvmError:
 
 def _get_device_key(context: MachineContext, device: str) -> str:
     """Return the volume key of a device that can become a physical volume. Raises LvmError."""
-    path = resolve_device(context.machine, device)
+    path = device_paths.resolve_device(context.machine, device)
     if not is_block_device(context.machine, path):
         raise LvmError(f"No device found for {device}.")
-    volume_key = get_volume_key(context.stage, context.node, path)
-    if not can_reach(context.stage, context.node, volume_key):
+    volume_key = device_paths.get_volume_key(context.stage, context.node, path)
+    if not device_paths.can_reach(context.stage, context.node, volume_key):
         raise LvmError(
             f"Error reading device {device} at 0 length 4096.\n  Cannot use {device}: device is not readable"
         )
     if list_partitions(path):
         raise LvmError(f"Cannot use {device}: device is partitioned")
-    if is_system(path):
+    if device_paths.is_system(path):
         raise LvmError(f"Can't open {device} exclusively.  Mounted filesystem?")
     return volume_key
 
@@ -154,7 +147,7 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
         owner = _find_owning_group(context, volume_key)
         if owner is not None:
             raise LvmError(f"PV {device} is used by VG {owner.name} so please use vgreduce first.")
-        if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
+        if device_paths.read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
             raise LvmError(f"No PV found on device {device}.")
         context.stage.storage = context.stage.storage.without_volumes(volume_key)
         _print_message(context, f'Labels on physical volume "{device}" successfully wiped.')
@@ -165,7 +158,7 @@ def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
     """lvmdevices [--adddev DEVICE]: the devices that LVM uses; here it uses all that a machine reaches."""
     parsed = _parse_options("lvmdevices", arguments, "", ["adddev=", "deldev="])
     device = parsed.get("adddev")
-    if device and not is_block_device(context.machine, resolve_device(context.machine, device)):
+    if device and not is_block_device(context.machine, device_paths.resolve_device(context.machine, device)):
         raise LvmError(f"No device found for {device}.")
 
 
@@ -180,7 +173,7 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     if len(parsed.operands) < 2:
         raise _make_syntax_error("vgcreate")
     name, *devices = parsed.operands
-    if any(existing.name == name for existing in list_reachable_groups(context.stage, context.node)):
+    if any(existing.name == name for existing in device_paths.list_reachable_groups(context.stage, context.node)):
         raise LvmError(f"A volume group called {name} already exists.")
     shared = parsed.has("shared") or parsed.get("locktype") == "dlm"
     if shared:
@@ -219,7 +212,7 @@ def _prepare_member(context: MachineContext, device: str) -> str:
             f"{device}: physical volume not initialized.",
         )
         raise LvmError("\n  ".join(lines))
-    if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
+    if device_paths.read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
         _initialize(context, device)
         _print_message(context, f'Physical volume "{device}" successfully created.')
     return volume_key
@@ -241,7 +234,9 @@ def vgchange(context: MachineContext, arguments: list[str]) -> None:
     parsed = _parse_options(
         "vgchange", arguments, "a:", long, idle="partial P sysinit ignorelockingfailure lock-opt= nolocking"
     )
-    names = parsed.operands or [candidate.name for candidate in list_reachable_groups(context.stage, context.node)]
+    names = parsed.operands or [
+        candidate.name for candidate in device_paths.list_reachable_groups(context.stage, context.node)
+    ]
     extra = re.findall(r'"([^"]*)"', " ".join(value for name, value in parsed.options if name == "config"))
     for name in names:
         group = get_group(context.stage, context.node, name, others=not parsed.operands or bool(extra))
@@ -488,6 +483,6 @@ def pvscan(context: MachineContext, arguments: list[str]) -> None:
 def vgscan(context: MachineContext, arguments: list[str]) -> None:
     """vgscan: the volume groups that are found."""
     _parse_options("vgscan", arguments, "", ["cache", "mknodes"])
-    for group in list_reachable_groups(context.stage, context.node):
+    for group in device_paths.list_reachable_groups(context.stage, context.node):
         if not is_foreign(context.machine, group):
             _print_message(context, f'Found volume group "{group.name}" using metadata type lvm2')

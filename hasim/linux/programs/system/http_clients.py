@@ -7,7 +7,7 @@ import re
 from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.reachability import ConnectFailure, http_get, resolve
-from hasim.linux.services.http_responses import HttpResponse
+from hasim.linux.services.httpd import HttpResponse
 
 _URL = re.compile(r"(?:(\w+)://)?([^/:?#]+)(?::(\d+))?([/?][^#]*)?")
 _NO_ROUTE_SECONDS = 3.0

@@ -1,4 +1,4 @@
-"""The program systemctl, which controls systemd's units and prints their state."""
+"""The program systemctl, which controls systemd's units, and its shortcuts reboot, poweroff, halt and shutdown."""
 
 from __future__ import annotations
 
@@ -6,21 +6,13 @@ from collections.abc import Callable
 
 from hasim.linux import power
 from hasim.linux.filesystem import FileType
+from hasim.linux.power import power_off, power_reset, shut_down
 from hasim.linux.process import TERM, kill
 from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.system.unit_status import print_status
-from hasim.linux.services import systemd
+from hasim.linux.services import systemd, unitfile
 from hasim.linux.services.launch import run_command
-from hasim.linux.services.unitfile import (
-    LOCAL,
-    UnitFile,
-    get_enablement,
-    list_enablement_links,
-    list_units,
-    normalize_unit_name,
-    read_unit,
-)
 
 _NO_PERMISSION = 4
 """The exit status for a request that a unit's own file forbids."""
@@ -60,7 +52,7 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError(f"Unknown command verb {verb}.")
     if verb in _NEED_UNITS and not names:
         raise CommandUsageError("Too few arguments.")
-    return action(context, parsed, verb, [normalize_unit_name(name) for name in names])
+    return action(context, parsed, verb, [unitfile.normalize_unit_name(name) for name in names])
 
 
 # -- jobs ----------------------------------------------------------------------------------------------------------
@@ -201,7 +193,7 @@ def _daemon_reload(context: MachineContext, parsed: ParsedOptions, verb: str, na
 
 def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
-        unit = read_unit(context.tree, name)
+        unit = unitfile.read_unit(context.tree, name)
         if unit is None:
             raise CommandUsageError(_format_missing_unit_file(context, verb, name))
         _make_links(context, parsed, unit)
@@ -215,8 +207,8 @@ def _format_missing_unit_file(context: MachineContext, verb: str, name: str) -> 
     return f"Failed to {verb} unit: Unit file {name} does not exist."
 
 
-def _make_links(context: MachineContext, parsed: ParsedOptions, unit: UnitFile) -> None:
-    for link in list_enablement_links(unit):
+def _make_links(context: MachineContext, parsed: ParsedOptions, unit: unitfile.UnitFile) -> None:
+    for link in unitfile.list_enablement_links(unit):
         if context.tree.find(link, follow=False) is None:
             folder = link.rpartition("/")[0]
             tree = context.tree if context.tree.is_dir(folder) else context.tree.mkdir(folder, parents=True)
@@ -229,10 +221,10 @@ def _make_links(context: MachineContext, parsed: ParsedOptions, unit: UnitFile) 
 
 def _disable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
-        unit = read_unit(context.tree, name)
+        unit = unitfile.read_unit(context.tree, name)
         if unit is None:
             raise CommandUsageError(_format_missing_unit_file(context, verb, name))
-        for link in list_enablement_links(unit):
+        for link in unitfile.list_enablement_links(unit):
             _remove_link(context, parsed, link)
     systemd.reload(context.stage, context.node)
     return _change(context, parsed, "stop", names) if "now" in parsed else 0
@@ -253,7 +245,7 @@ def _report_link(context: MachineContext, parsed: ParsedOptions, text: str) -> N
 
 def _mask(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
-        path = f"{LOCAL}/{name}"
+        path = f"{unitfile.LOCAL}/{name}"
         entry = context.tree.find(path, follow=False)
         if verb == "unmask":
             if entry is not None and entry.kind is FileType.LINK and entry.target == "/dev/null":
@@ -292,11 +284,11 @@ def _is_active(context: MachineContext, parsed: ParsedOptions, verb: str, names:
 def _is_enabled(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     status = 1
     for name in names:
-        unit = read_unit(context.tree, name)
+        unit = unitfile.read_unit(context.tree, name)
         if unit is None:
             context.err(f"Failed to get unit file state for {name}: No such file or directory\n")
             continue
-        state = get_enablement(context.tree, unit)
+        state = unitfile.get_enablement(context.tree, unit)
         if not parsed.has("q", "quiet"):
             context.out(f"{state}\n")
         status = 0 if state in ("enabled", "static") else status
@@ -305,7 +297,7 @@ def _is_enabled(context: MachineContext, parsed: ParsedOptions, verb: str, names
 
 def _cat(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
-        unit = read_unit(context.tree, name)
+        unit = unitfile.read_unit(context.tree, name)
         if unit is None:
             raise CommandUsageError(f"No files found for {name}.")
         for path in (unit.path, *unit.drop_ins):
@@ -326,7 +318,7 @@ def _show(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
             "Result": state.result,
             "Restart": unit.get("Service", "Restart", "no") if unit else "",
             "FragmentPath": unit.path if unit else "",
-            "UnitFileState": get_enablement(context.tree, unit) if unit else "",
+            "UnitFileState": unitfile.get_enablement(context.tree, unit) if unit else "",
             "Description": unit.description if unit else name,
         }
         for key in requested or list(values):
@@ -358,10 +350,10 @@ def _list_units(context: MachineContext, parsed: ParsedOptions, verb: str, names
 def _list_unit_files(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     kind = parsed.get("t") or parsed.get("type")
     rows = []
-    for name in list_units(context.tree):
-        unit = read_unit(context.tree, name)
+    for name in unitfile.list_units(context.tree):
+        unit = unitfile.read_unit(context.tree, name)
         if unit and name.endswith(f".{kind}" if kind else "") and (not names or name in names):
-            rows.append((name, get_enablement(context.tree, unit)))
+            rows.append((name, unitfile.get_enablement(context.tree, unit)))
     width = max([len(row[0]) for row in rows] or [9])
     context.out(f"{'UNIT FILE':<{width}} STATE   \n")
     for name, state in rows:
@@ -399,3 +391,37 @@ _VERBS: dict[str, Callable[[MachineContext, ParsedOptions, str, list[str]], int]
 _NEED_UNITS = frozenset(
     {"start", "stop", "restart", "try-restart", "reload", "enable", "disable", "mask", "is-active", "is-enabled", "cat"}
 )
+
+
+def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:
+    if not at_once:
+        shut_down(context.stage, context.node, again=again)
+    elif again:
+        power_reset(context.stage, context.node)
+    else:
+        power_off(context.stage, context.node)
+    context.check_power()
+    return 0
+
+
+@command("reboot")
+def reboot(context: MachineContext, arguments: list[str]) -> int:
+    """reboot [-f]"""
+    parsed = getopt("reboot", arguments, "f", ("force",), idle="n", refused="p w")
+    return _shut_down(context, True, parsed.has("f", "force"))
+
+
+@command("poweroff", "halt")
+def poweroff(context: MachineContext, arguments: list[str]) -> int:
+    """poweroff [-f]"""
+    parsed = getopt("poweroff", arguments, "f", ("force",), idle="n p", refused="w")
+    return _shut_down(context, False, parsed.has("f", "force"))
+
+
+@command("shutdown")
+def shutdown(context: MachineContext, arguments: list[str]) -> int:
+    """shutdown [-h|-r] now"""
+    parsed = getopt("shutdown", arguments, "r", idle="h P", refused="H c k")
+    if parsed.operands[:1] not in (["now"], ["+0"]):
+        raise CommandUsageError("shutdown: hasim models only 'shutdown now'", 3)
+    return _shut_down(context, "r" in parsed, False)

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import AWK, PatternError, PosixRegex, RegexMatch
+from hasim.linux.posix_regex import AWK, PatternError, PosixRegex, RegexMatch, compile_regex
 from hasim.linux.programs.text.awk_values import (
     AwkError,
     InputText,
@@ -17,7 +17,6 @@ from hasim.linux.programs.text.awk_values import (
     to_string,
     truncate,
 )
-from hasim.linux.programs.text.regex import compile_regex
 
 
 class NextRecord(Exception):

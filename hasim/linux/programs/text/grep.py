@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from hasim.linux.filesystem import normalize_path
-from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex
+from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex, compile_regex
 from hasim.linux.programs.command import (
     CommandUsageError,
     ParsedOptions,
@@ -17,7 +17,6 @@ from hasim.linux.programs.command import (
     split_lines,
 )
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.regex import compile_regex
 from hasim.linux.shell import globbing
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"

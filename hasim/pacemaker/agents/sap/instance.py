@@ -9,16 +9,8 @@ from typing import ClassVar
 from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, Process, kill, spawn
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.pacemaker.daemons import attributes
 
 QUICK, START, STOP = 250, 6000, 4000

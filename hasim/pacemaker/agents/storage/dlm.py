@@ -10,19 +10,8 @@ from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
 from hasim.linux.storage.lvm import CONFIGURATION, get_locks, read_setting
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.pacemaker.daemons.controller import get_cluster_option
 
 QUICK, START, STOP = 80, 1100, 1100

@@ -7,18 +7,8 @@ from collections.abc import Mapping
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import is_block_device
 from hasim.linux.storage.iscsi import add_target, get_luns, has_target, remove_target, set_lun
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 
 QUICK, CHANGE = 100, 700
 PROGRAMS = {"iet": "ietadm", "tgt": "tgtadm", "lio": "lio_node", "lio-t": "targetcli"}

@@ -9,29 +9,11 @@ from typing import ClassVar
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
 from hasim.linux.process import find_pids
+from hasim.linux.storage import lvm
 from hasim.linux.storage.device_paths import MAPPER, can_reach, get_mapper_path, list_reachable_groups
 from hasim.linux.storage.disks import VolumeGroup
-from hasim.linux.storage.lvm import (
-    LvmError,
-    activate,
-    deactivate,
-    get_group,
-    get_system_id,
-    is_foreign,
-    read_setting,
-    start_locks,
-)
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 
 QUICK, START, STOP = 120, 450, 300
 ARGUMENTS = 2
@@ -93,8 +75,8 @@ class LvmActivate(ResourceAgent):
         """Return the group to start, or the error for which the agent does not touch it."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
         try:
-            group = get_group(call.stage, call.node, name, others=True)
-        except LvmError:
+            group = lvm.get_group(call.stage, call.node, name, others=True)
+        except lvm.LvmError:
             return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", QUICK)
         if wanted != "tagging" and wanted != self._mode(group):
             text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
@@ -112,10 +94,10 @@ class LvmActivate(ResourceAgent):
     def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
         """Return an error if lvm.conf or the daemons do not match the access mode."""
         mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
-        if mode == "system_id" and not get_system_id(machine):
+        if mode == "system_id" and not lvm.get_system_id(machine):
             return ActionResult(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
-        if mode == "lvmlockd" and read_setting(machine, "use_lvmlockd", "0") != "1":
-            real = read_setting(machine, "use_lvmlockd", "0")
+        if mode == "lvmlockd" and lvm.read_setting(machine, "use_lvmlockd", "0") != "1":
+            real = lvm.read_setting(machine, "use_lvmlockd", "0")
             return ActionResult(ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", QUICK)
         if mode == "lvmlockd" and not find_pids(call.stage, call.node, "lvmlockd"):
             return ActionResult(ERROR, "lvmlockd daemon is not running!", QUICK)
@@ -124,7 +106,7 @@ class LvmActivate(ResourceAgent):
         return None
 
     def _check_tagging(self, machine: Machine, group: VolumeGroup, tag: str) -> ActionResult | None:
-        listed = read_setting(machine, "volume_list")
+        listed = lvm.read_setting(machine, "volume_list")
         if not listed:
             text = "The volume_list filter must be initialized in lvm.conf for exclusive activation without clvmd"
             return ActionResult(ARGUMENTS, text, QUICK)
@@ -149,8 +131,8 @@ class LvmActivate(ResourceAgent):
         named = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
         try:
             for volume in self._volumes(call, group):
-                activate(call.stage, call.node, group, volume, shared=shared)
-        except LvmError:
+                lvm.activate(call.stage, call.node, group, volume, shared=shared)
+        except lvm.LvmError:
             return ActionResult(ERROR, f"{named}: failed to activate.", START)
         return ActionResult(OK, after=START)
 
@@ -162,11 +144,11 @@ class LvmActivate(ResourceAgent):
         mode = call.parameters.get("vg_access_mode")
         changed = group
         if mode == "system_id":
-            changed = replace(group, system_id=get_system_id(call.machine), autoactivation=False)
+            changed = replace(group, system_id=lvm.get_system_id(call.machine), autoactivation=False)
         elif mode == "tagging":
             changed = replace(group, tags=group.tags | {call.parameters.get("tag") or "pacemaker"})
         elif mode == "lvmlockd":
-            start_locks(call.stage, call.node, group)
+            lvm.start_locks(call.stage, call.node, group)
         if changed != group:
             call.stage.storage = call.stage.storage.with_group(changed)
         return changed
@@ -183,12 +165,12 @@ class LvmActivate(ResourceAgent):
             (candidate for candidate in list_reachable_groups(call.stage, call.node) if candidate.name == name), None
         )
         named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
-        if group is None or is_foreign(call.machine, group):
+        if group is None or lvm.is_foreign(call.machine, group):
             return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
         try:
             for volume in self._volumes(call, group):
-                deactivate(call.stage, call.node, group, volume)
-        except LvmError:
+                lvm.deactivate(call.stage, call.node, group, volume)
+        except lvm.LvmError:
             return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
         self._release_group(call, group)
         return ActionResult(OK, after=STOP)
@@ -198,7 +180,7 @@ class LvmActivate(ResourceAgent):
             tags = group.tags - {call.parameters.get("tag") or "pacemaker"}
             call.stage.storage = call.stage.storage.with_group(replace(group, tags=tags))
         elif group.lock_type and not self.is_running(call.machine, {"vgname": group.name}):
-            start_locks(call.stage, call.node, group, start=False)
+            lvm.start_locks(call.stage, call.node, group, start=False)
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Run the checks of a start."""

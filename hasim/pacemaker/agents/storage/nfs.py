@@ -11,19 +11,8 @@ from hasim.linux.machine import Machine
 from hasim.linux.mount_table import MountEntry, add_mount, find_mount, remove_mount
 from hasim.linux.services import systemd
 from hasim.linux.storage.nfs import SERVER, NfsExport, export, is_serving, list_exports, set_exports, unexport
-from hasim.pacemaker.agents.base import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_INSTALLED,
-    NOT_RUNNING,
-    OK,
-    ActionOutcome,
-    ActionPending,
-    ActionResult,
-    AgentCall,
-    ResourceAgent,
-    register_agent,
-)
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.pacemaker.agents.simple import StateFileAgent
 
 QUICK, LOOK = 80, 400

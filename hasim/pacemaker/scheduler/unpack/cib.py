@@ -20,7 +20,7 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib.document import Cib
-from hasim.cib.references import References
+from hasim.cib.ids import References
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_integer
 from hasim.pacemaker.scheduler.cluster import WorkingSet

@@ -1,0 +1,9 @@
+"""Exit statuses of the OCF resource agent API."""
+
+OK = 0
+ERROR = 1
+UNIMPLEMENTED = 3
+NOT_INSTALLED = 5
+NOT_CONFIGURED = 6
+NOT_RUNNING = 7
+PROMOTED = 8
