@@ -14,8 +14,6 @@ from hasim.cib.errors import CibError
 from hasim.cib.ids import References
 from hasim.cib.values import parse_integer
 
-__all__ = ["RuleContext", "evaluate_rule", "expand_groups"]
-
 _MAX_DEPTH = 200
 """Deeper nesting can only result from a reference loop."""
 _NUMBER = re.compile(r"\s*[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")

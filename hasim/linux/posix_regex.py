@@ -34,6 +34,7 @@ __all__ = [
     "RegexMatch",
     "RegexSyntax",
     "compile_pattern",
+    "compile_regex",
 ]
 
 Count = Callable[[int], None]

@@ -37,11 +37,7 @@ class KillTarget(NamedTuple):
     @property
     def element(self) -> Element:
         """The configuration of the primitive, with the id that its agent sees."""
-        return self.primitive.element.with_attributes({"id": _get_agent_id(self.primitive)})
-
-
-def _get_agent_id(primitive: Primitive) -> str:
-    return primitive.id if primitive.unique else primitive.configured_id
+        return self.primitive.element.with_attributes({"id": self.primitive.name})
 
 
 def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
@@ -59,7 +55,7 @@ def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = (
     if resource.in_clone is not None:
         members = {leaf.configured_id for leaf in leaves}
         leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
-    for primitive in reversed({_get_agent_id(leaf): leaf for leaf in leaves}.values()):
+    for primitive in reversed({leaf.name: leaf for leaf in leaves}.values()):
         targets = (KillTarget(primitive, node) for node in nodes or world.machines)
         yield from (target for target in targets if can_kill(world, target))
 

@@ -9,18 +9,6 @@ from xml.etree import ElementTree
 from hasim.cib import Cib, Element
 from hasim.cib.score import parse_score
 
-__all__ = [
-    "EditError",
-    "XPathError",
-    "XPathMatch",
-    "create_element",
-    "delete_element",
-    "expand_increment",
-    "modify_element",
-    "replace_element",
-    "select",
-]
-
 
 class EditError(Exception):
     """Raised if an edit is impossible. `reason` is the system error text, and `failed` the offending element."""

@@ -6,8 +6,6 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
 
-__all__ = ["NvpairMatch", "add_pair", "delete_pair", "find_pairs", "make_safe_id", "set_pair"]
-
 _KEPT = "-_."
 
 

@@ -11,8 +11,6 @@ from collections.abc import Iterator
 
 from hasim.cib import Element, write_xml
 
-__all__ = ["PatchError", "apply_patchset", "create_patchset", "on_disk_digest", "source_version", "versioned_digest"]
-
 _VERSION = ("admin_epoch", "epoch", "num_updates")
 
 

@@ -9,8 +9,6 @@ from hasim.cib import Cib
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.schema.structure import find_structure_violations
 
-__all__ = ["find_schema_violations"]
-
 _REFERENCES = {
     "rsc_location": ("rsc",),
     "rsc_colocation": ("rsc", "with-rsc"),

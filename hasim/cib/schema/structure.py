@@ -13,8 +13,6 @@ from hasim.cib import Element
 from hasim.cib.cache import cache_by_identity
 from hasim.cib.ids import is_id
 
-__all__ = ["find_structure_violations"]
-
 ValueCheck = Callable[[str], object]
 
 

@@ -17,8 +17,6 @@ from hasim.cib import Dialect
 from hasim.cib.connection import ClusterConnection
 from hasim.linux.fast_replace import replace
 
-__all__ = ["FileAccess", "ProgramContext", "format_ctime", "format_iso_date"]
-
 _DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 

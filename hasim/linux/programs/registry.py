@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from hasim.linux.programs.context import ProgramContext
 
-__all__ = ["Program", "list_programs", "lookup", "program", "register_module", "run_program"]
 
 Program = Callable[["ProgramContext", list[str]], int]
 

@@ -14,8 +14,6 @@ from enum import Enum
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfSection
 
-__all__ = ["KEYS", "ConfKey", "KeySupport", "find_unsupported_settings"]
-
 
 class KeySupport(Enum):
     """How hasim treats a key."""

@@ -25,8 +25,6 @@ from hasim.pacemaker.corosync.totem import is_entry_for
 from hasim.pacemaker.daemon_state import CorosyncState
 from hasim.pacemaker.world import MutableCluster
 
-__all__ = ["StartupError", "read_files"]
-
 _KNET_ONLY = "parse error in config: crypto_cipher & crypto_hash are only valid for the Knet transport."
 _NO_LOCAL_NAME = "parse error in config: No valid name found for local host"
 

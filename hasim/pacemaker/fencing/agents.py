@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, ClassVar
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.values import is_true
+from hasim.linux.power import power_on
 from hasim.linux.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.pacemaker import events
 from hasim.pacemaker.daemons.controller import get_cluster_option
@@ -118,7 +119,7 @@ class FenceAgent:
         if action in ("off", "reboot"):
             hardware.cut_power(use.stage, victim)
         if action in ("on", "reboot"):
-            hardware.restore_power(use.stage, victim)
+            power_on(use.stage, victim)
         return ""
 
 
@@ -201,7 +202,7 @@ class SshFenceAgent(FenceAgent):
         if not reason and action in ("off", "reboot"):
             hardware.cut_power(use.stage, use.target)
             if action == "reboot":
-                hardware.restore_power(use.stage, use.target)
+                power_on(use.stage, use.target)
         return reason
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from hasim.linux.power import power_off, power_on
+from hasim.linux.power import power_off
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
@@ -51,8 +51,3 @@ def cut_power(stage: MutableCluster, name: str) -> None:
     """Switch a machine off immediately."""
     power_off(stage, name)
     stage.wake_dormant()
-
-
-def restore_power(stage: MutableCluster, name: str) -> None:
-    """Switch a machine on, so that it boots."""
-    power_on(stage, name)

@@ -97,11 +97,11 @@ def _change_address(context: MachineContext, verb: str, words: list[str], device
         length = int(prefix or 32)
         broadcast = _broadcast(address, length) if broadcast == "+" else broadcast
         added = InterfaceAddress(address, length, broadcast, label or device)
-        _set_machine(context, replace(interface, addresses=(*interface.addresses, added)))
+        set_interface(context, replace(interface, addresses=(*interface.addresses, added)))
         return 0
     if held is None or (prefix and held.prefix != int(prefix)):
         raise CommandUsageError("RTNETLINK answers: Cannot assign requested address", 2)
-    _set_machine(context, interface.without_address(held))
+    set_interface(context, interface.without_address(held))
     return 0
 
 
@@ -110,7 +110,8 @@ def _broadcast(address: str, prefix: int) -> str:
     return ".".join(str(byte) for byte in value.to_bytes(4, "big"))
 
 
-def _set_machine(context: MachineContext, interface: NetworkInterface) -> None:
+def set_interface(context: MachineContext, interface: NetworkInterface) -> None:
+    """Replace an interface of the machine and announce the change."""
     context.stage.machines[context.node] = context.machine.with_interface(interface)
     context.stage.emit(NetworkChanged(), context.node)
 
@@ -187,7 +188,7 @@ def _ip_link(context: MachineContext, words: list[str], parsed: set[str]) -> int
     interface = _get_device(context, device)
     if words not in (["up"], ["down"]):
         raise CommandUsageError(f"ip: hasim does not model this: ip link set {' '.join(words)}", 3)
-    _set_machine(context, replace(interface, up=words == ["up"]))
+    set_interface(context, replace(interface, up=words == ["up"]))
     return 0
 
 

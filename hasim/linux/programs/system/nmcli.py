@@ -9,11 +9,11 @@ from __future__ import annotations
 from hashlib import md5
 
 from hasim.cib import Unsupported
-from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import NetworkInterface
 from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.system.network import set_interface
 
 _PATH = "/org/freedesktop/NetworkManager"
 NOT_RUNNING, NOT_FOUND, NOT_ACTIVATED, NOT_DISCONNECTED = 8, 10, 4, 6
@@ -61,16 +61,11 @@ def _find(context: MachineContext, name: str) -> NetworkInterface | None:
     )
 
 
-def _set(context: MachineContext, interface: NetworkInterface) -> None:
-    context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.emit(NetworkChanged(), context.node)
-
-
 def _activate(context: MachineContext, interface: NetworkInterface) -> None:
     if context.node in context.stage.network.unplugged:
         text = "Error: Connection activation failed: No suitable device found for this connection."
         raise CommandUsageError(text, NOT_ACTIVATED)
-    _set(context, interface.deactivate().activate())
+    set_interface(context, interface.deactivate().activate())
 
 
 def _up(context: MachineContext, name: str) -> int:
@@ -88,7 +83,7 @@ def _down(context: MachineContext, name: str) -> int:
     if interface is None or not interface.active:
         text = f"Error: '{name}' is not an active connection.\nError: no active connection provided."
         raise CommandUsageError(text, NOT_FOUND)
-    _set(context, interface.deactivate())
+    set_interface(context, interface.deactivate())
     path = f"{_PATH}/ActiveConnection/{interface.activations}"
     context.out(f"Connection '{interface.name}' successfully deactivated (D-Bus active path: {path})\n")
     return 0
@@ -114,7 +109,7 @@ def _disconnect(context: MachineContext, name: str) -> int:
         object_path = f"{_PATH}/Devices/{context.machine.interfaces.index(interface) + 1}"
         text = f"Error: Device '{name}' ({object_path}) disconnecting failed: This device is not active"
         raise CommandUsageError(text, NOT_DISCONNECTED)
-    _set(context, interface.deactivate())
+    set_interface(context, interface.deactivate())
     context.out(f"Device '{name}' successfully disconnected.\n")
     return 0
 
@@ -154,7 +149,7 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("usage: ifdown <configuration>")
     if context.machine.processes.find_by_name("NetworkManager"):
         return _disconnect(context, interface.name)
-    _set(context, replace(interface.deactivate(), up=False))
+    set_interface(context, replace(interface.deactivate(), up=False))
     return 0
 
 
@@ -168,5 +163,5 @@ def ifup(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError(f"/sbin/ifup: configuration for {arguments[0]} not found.\nUsage: ifup <configuration>")
     if context.machine.processes.find_by_name("NetworkManager"):
         return _up(context, interface.name)
-    _set(context, interface.activate())
+    set_interface(context, interface.activate())
     return 0

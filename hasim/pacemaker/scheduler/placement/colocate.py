@@ -206,13 +206,14 @@ def _interleaves(dependent: Resource, clone: Clone) -> bool:
 
 
 def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
-    places = {_single_place(instance) for instance in clone.children if not instance.is_blocked}
+    places = {single_node(instance) for instance in clone.children if not instance.is_blocked}
     for node, entry in dependent.scores.items():
         if node not in places:
             entry.ban(_cause(dependent, clone, colocation, -INFINITY))
 
 
-def _single_place(instance: Resource) -> Node | None:
+def single_node(instance: Resource) -> Node | None:
+    """Return the one node that `instance` was assigned to; None if there are none or several."""
     places = instance.assigned_nodes
     return places[0] if len(places) == 1 else None
 
@@ -222,7 +223,7 @@ def _place_by_role(dependent: Resource, clone: Clone, colocation: Colocation) ->
     score, attribute = colocation.score, colocation.node_attribute
     scores_there: dict[Node, int] = {}
     for instance in clone.children:
-        node = _single_place(instance)
+        node = single_node(instance)
         if node is None or instance.coming_role is not colocation.primary_role:
             continue
         first = next(instance.leaves())

@@ -14,7 +14,7 @@ from hasim.cib.score import INFINITY, parse_score
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.colocate import apply_colocation
+from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, single_node
 from hasim.pacemaker.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores, host_attribute
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
 from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
@@ -242,12 +242,6 @@ def _will_be_there(node: Node) -> bool:
     """Return whether a node is available; a guest node only if its launcher is assigned to a node."""
     launcher = node.launcher if node.is_guest else None
     return node.available and (launcher is None or launcher.assigned is not None)
-
-
-def single_node(instance: Resource) -> Node | None:
-    """Return the one node that `instance` was assigned to; None if there are none or several."""
-    nodes = instance.assigned_nodes
-    return nodes[0] if len(nodes) == 1 else None
 
 
 def _leave_unpromoted(resource: Resource) -> None:
