@@ -10,8 +10,6 @@ from collections.abc import Mapping
 from hasim.cib import Cib, Element
 from hasim.cib.connection import ClusterMember, NotConnectedError, PacemakerdStatus
 
-__all__ = ["CibFile", "MemoryFiles", "bump_version"]
-
 
 class MemoryFiles:
     """Files kept as a mapping from absolute path to text.

@@ -28,8 +28,6 @@ from hasim.tools.shell_runner import PATH
 from hasim.tools.tool_registry import get_tool
 from hasim.tools.tool_spec import ToolSpec
 
-__all__ = ["Completion", "CompletionSource", "complete", "get_help_at"]
-
 _SEPARATORS = re.compile(r"\|\||&&|[;|&(`\n]|\$\(")
 _NODE_OPTIONS = ("node", "host", "node-up", "node-down", "node-fail", "status", "fence", "reboot", "unfence", "confirm")
 _TICKET_OPTIONS = ("ticket", "ticket-grant", "ticket-revoke", "ticket-standby", "ticket-activate")

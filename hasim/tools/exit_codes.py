@@ -5,8 +5,6 @@ The entries are those that the real `crm_error` lists.
 
 from __future__ import annotations
 
-__all__ = ["EXITS", "LEGACY", "RESULTS", "SYSTEM", "describe_exit_status"]
-
 EXITS = {
     0: ("CRM_EX_OK", "OK"),
     1: ("CRM_EX_ERROR", "Error occurred"),

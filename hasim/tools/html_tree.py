@@ -8,8 +8,6 @@ from urllib.parse import quote
 
 from hasim.cib.xml import escape_non_ascii
 
-__all__ = ["HtmlElement", "make_element", "make_span", "serialize_html"]
-
 _EMPTY = ("link", "meta")
 """Elements that never have content or an end tag."""
 _WITHOUT_END = ("li",)

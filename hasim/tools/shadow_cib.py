@@ -13,16 +13,6 @@ from hasim.cib import Cib
 from hasim.linux.programs.context import FileAccess, ProgramContext
 from hasim.tools.cib_file import CibFile
 
-__all__ = [
-    "ShadowCib",
-    "get_active_shadow",
-    "get_shadow_dir",
-    "get_shadow_path",
-    "list_shadow_names",
-    "open_shadow",
-    "run_in_shadow",
-]
-
 _PREFIX = "shadow."
 
 

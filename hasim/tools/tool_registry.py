@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from hasim.tools.tool_spec import ToolSpec
 
-__all__ = ["TOOL_MODULES", "get_tool", "list_tools"]
 
 TOOL_MODULES = {
     "attrd_updater": "hasim.tools.low_level.attrd_updater",

@@ -20,20 +20,6 @@ from hasim.tools.shadow_cib import run_in_shadow
 from hasim.tools.version import build_version_element, format_version
 from hasim.tools.xml_output import render_xml_result
 
-__all__ = [
-    "FORMAT",
-    "HELP",
-    "PLAIN_FORMAT",
-    "QUIET",
-    "VERBOSE",
-    "VERSION",
-    "ParserStyle",
-    "ToolSpec",
-    "parse_command_line",
-    "redirect_output",
-    "tool_program",
-]
-
 _USAGE = 64
 VERSION = Option("version", "$", "version", help="say which version this is")
 VERBOSE = Option("verbose", "V", "verbose", help="more words of the real tool's log, which is not here", idle=True)

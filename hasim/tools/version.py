@@ -6,8 +6,6 @@ from hasim.cib import Dialect, Element
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, SCHEMAS
 from hasim.pacemaker.daemons.election import BUILDS
 
-__all__ = ["build_version_element", "format_version", "get_feature_set", "get_newest_schema", "get_pacemaker_version"]
-
 _VERSIONS = {Dialect.V1_1: "1.1.21-1.el7", Dialect.V2_1: "2.1.5", Dialect.V3_0: "3.0.2"}
 _AUTHORS = {Dialect.V1_1: "Andrew Beekhof"}
 _MANY_AUTHORS = "Andrew Beekhof and the Pacemaker project contributors"

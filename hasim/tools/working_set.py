@@ -14,8 +14,6 @@ from hasim.pacemaker.scheduler.unpack.tickets import unpack_ticket
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, VersionPolicy
 from hasim.tools.status_format.labels import RECORDED_RC, RECORDED_TASK
 
-__all__ = ["add_constraints", "has_legacy_failures", "make_unpack_policy", "unpack_working_set"]
-
 _PENDING = "193"
 _STATELESS_TASKS = ("notify", "meta-data")
 _OPERATIONS_NAMED_SINCE = (3, 0, 13)

@@ -8,8 +8,6 @@ from collections.abc import Iterable, Sequence
 from hasim.cib import Dialect, Element, write_xml
 from hasim.cib.xml import escape_non_ascii
 
-__all__ = ["format_boolean", "render_xml_result"]
-
 _API = {Dialect.V1_1: "2.2", Dialect.V2_1: "2.25", Dialect.V3_0: "2.38"}
 """The version of the output schema (`api-version`) that each dialect names."""
 

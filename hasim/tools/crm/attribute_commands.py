@@ -6,8 +6,6 @@ from collections.abc import Collection
 
 from hasim.tools.crm.shell import CrmShell
 
-__all__ = ["find_usage_error", "manage_attribute", "report_usage_error"]
-
 
 def find_usage_error(words: list[str], known: Collection[str]) -> str:
     """Validate ``TARGET ACTION NAME [VALUE]`` against the `known` actions; return the error or an empty string."""

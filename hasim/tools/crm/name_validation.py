@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from hasim.tools.crm.shell import CrmShell
 
-__all__ = ["get_node_id", "is_known_node", "list_node_names", "validate_names"]
-
 
 def validate_names(shell: CrmShell, *names: str | None) -> bool:
     """Return whether no name contains a single quote; prints an error otherwise."""

@@ -8,13 +8,6 @@ from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 from hasim.tools.crm_mon.status_report import StatusReport
 from hasim.tools.low_level.fencing_history import format_fencing_summary, format_legacy_fencing
 
-__all__ = [
-    "build_failed_fencing",
-    "build_fencing_history",
-    "format_legacy_failed_fencing",
-    "format_legacy_fencing_history",
-]
-
 
 def _list_failed(report: StatusReport) -> list[FenceOperation]:
     return report.fencing.select(FencePhase.FAILED) if report.screen.has_section("fencing-failed") else []

@@ -34,8 +34,6 @@ from hasim.tools.status_format.nodes import format_feature_set, format_node_name
 from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
 from hasim.tools.status_format.resources import build_node_resource_entries, build_resource_entries
 
-__all__ = ["render_html", "wrap_page"]
-
 _MODELLED = (Dialect.V2_1,)
 
 _STYLE = """\

@@ -23,8 +23,6 @@ from hasim.tools.status_format.nodes import build_node_entries
 from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries
 from hasim.tools.status_format.resources import build_resource_entries
 
-__all__ = ["render_legacy_text"]
-
 
 def render_legacy_text(report: StatusReport) -> str:
     """Render the status as text."""

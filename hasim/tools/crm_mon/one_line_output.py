@@ -5,8 +5,6 @@ from __future__ import annotations
 from hasim.pacemaker.scheduler.model import Node, WorkingSet
 from hasim.tools.status_format.counts import count_resources
 
-__all__ = ["render_one_line"]
-
 _STATES = ("online", "standby", "maintenance")
 
 

@@ -8,8 +8,6 @@ from hasim.cib import Dialect
 from hasim.tools.options import Option, OptionArity, ParsedArgs, UsageError, make_unsupported_options, parse_args
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
 
-__all__ = ["TOOL", "MonitorOptions", "Section", "SectionError", "parse_arguments"]
-
 Section = str
 
 SUMMARY: tuple[Section, ...] = ("stack", "dc", "times", "counts")

@@ -22,20 +22,6 @@ from hasim.tools.status_format.nodes import (
 )
 from hasim.tools.status_format.resources import build_node_resource_entries
 
-__all__ = [
-    "StatusReport",
-    "build_attribute_tree",
-    "build_node_tree",
-    "format_dc",
-    "format_last_change",
-    "format_management_warning",
-    "format_no_resources",
-    "format_pacemakerd_status",
-    "get_unique_value",
-    "has_no_dc",
-    "make_display_options",
-]
-
 Clock = Callable[[float], str]
 
 

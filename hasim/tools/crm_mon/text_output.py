@@ -23,8 +23,6 @@ from hasim.tools.status_format.list_entry import render_entries
 from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
 from hasim.tools.status_format.resources import build_resource_entries
 
-__all__ = ["format_cluster_options", "get_resource_title", "render_text"]
-
 
 def render_text(report: StatusReport) -> str:
     """Render the status as text."""

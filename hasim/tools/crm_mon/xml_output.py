@@ -38,8 +38,6 @@ from hasim.tools.status_format.resources import list_visible_resources
 from hasim.tools.status_format.xml import build_node_element, build_resource_element
 from hasim.tools.xml_output import format_boolean
 
-__all__ = ["build_sections"]
-
 
 def build_sections(report: StatusReport) -> list[Element]:
     """Return the content of the document: one element per section."""

@@ -6,8 +6,6 @@ from hasim.cib import Element, Unsupported
 from hasim.tools.crm_resource.invocation import NO_OBJECT, Invocation, ToolError
 from hasim.tools.crmsh.agents import find_providers, list_agent_names
 
-__all__ = ["list_agents", "list_alternatives", "list_providers", "list_standards", "show_metadata"]
-
 _STANDARDS = ("ocf", "lsb", "service", "systemd", "stonith")
 
 

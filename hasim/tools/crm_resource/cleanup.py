@@ -11,8 +11,6 @@ from hasim.pacemaker.scheduler.model import FailedOperation, Node, Primitive, Re
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.hash_order import sort_in_hash_order
 
-__all__ = ["cleanup", "fail", "refresh"]
-
 _STEP = 0.05
 _REPLY_TIMEOUT = 60.0
 _NOT_CONNECTED = 102

@@ -13,8 +13,6 @@ from hasim.tools.status_format.labels import format_role
 from hasim.tools.status_format.list_entry import ListEntry, render_entries
 from hasim.tools.working_set import add_constraints
 
-__all__ = ["show_constraints"]
-
 
 def show_constraints(run: Invocation, *, recursive: bool) -> int:
     """Print the constraints of a resource, or without --force those of the outermost resource around it."""

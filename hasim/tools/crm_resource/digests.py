@@ -16,8 +16,6 @@ from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.crm_resource.parameter_overrides import parse_overrides
 from hasim.tools.hash_order import sort_in_hash_order
 
-__all__ = ["show_digests"]
-
 _EFFECTIVE = ("monitor", "start", "promote", "migrate_from")
 _PRIVATE = ("passwd", "password", "user")
 _UNIMPLEMENTED = 3

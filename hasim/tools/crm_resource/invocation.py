@@ -11,15 +11,6 @@ from hasim.pacemaker.scheduler.model import Clone, Node, Resource, Role, Working
 from hasim.tools.options import ParsedArgs
 from hasim.tools.working_set import unpack_working_set
 
-__all__ = [
-    "NO_OBJECT",
-    "Invocation",
-    "ToolError",
-    "list_active_nodes",
-    "list_promoted_instances",
-    "make_not_found_error",
-]
-
 USAGE = 64
 NO_OBJECT = 105
 EXISTS = 108

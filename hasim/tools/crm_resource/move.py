@@ -18,8 +18,6 @@ from hasim.tools.crm_resource.invocation import (
     list_promoted_instances,
 )
 
-__all__ = ["ban", "ban_silently", "clear", "clear_silently", "move"]
-
 _DURATION = re.compile(r"P(?=.)(\d+Y)?(\d+M)?(\d+W)?(\d+D)?(T(\d+H)?(\d+M)?(\d+S)?)?$")
 _UNITS = ("years", "months", "weeks", "days", "", "hours", "minutes", "seconds")
 _INVALID_CONFIGURATION = 78

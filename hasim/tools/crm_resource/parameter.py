@@ -9,9 +9,6 @@ from hasim.pacemaker.scheduler.model import Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.tools.crm_resource.invocation import Invocation, ToolError
 
-__all__ = ["delete_parameter", "delete_resource", "get_parameter", "get_property", "set_parameter", "set_property"]
-
-
 _INVALID = 78
 
 

@@ -6,8 +6,6 @@ from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
 from hasim.tools.hash_order import sort_in_hash_order
 from hasim.tools.options import ParsedArgs
 
-__all__ = ["COMMANDS_WITH_OPERANDS", "parse_overrides", "reject_operands"]
-
 COMMANDS_WITH_OPERANDS = (
     *("validate", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),
 )

@@ -37,8 +37,6 @@ from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, ToolSpec, tool_program
 from hasim.tools.working_set import unpack_working_set
 
-__all__ = ["COMMANDS", "TOOL", "crm_resource", "find_active_nodes"]
-
 _VALUE, _MAYBE = OptionArity.VALUE, OptionArity.MAYBE
 COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
     (Option("list-standards", "", "list-standards", help="list the standards of agents"), list_standards),

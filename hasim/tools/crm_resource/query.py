@@ -18,8 +18,6 @@ from hasim.tools.status_format.resources import list_visible_resources
 from hasim.tools.status_format.xml import build_resource_element
 from hasim.tools.xml_output import format_boolean
 
-__all__ = ["list_locations", "list_operations", "list_raw", "list_resources", "locate", "query_xml", "show_why"]
-
 
 def list_resources(run: Invocation) -> int:
     """--list: print all resources with their states, without the names of nodes."""

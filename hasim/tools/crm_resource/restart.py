@@ -15,8 +15,6 @@ from hasim.tools.crm_resource.move import ban_silently, clear_silently
 from hasim.tools.crm_resource.wait import make_timeout_error, parse_time_limit
 from hasim.tools.working_set import unpack_working_set
 
-__all__ = ["restart"]
-
 _POLL_INTERVAL, _SLACK = 2, 5
 """The polling interval, and the margin added to the longest stop timeout, in seconds."""
 _STOP_TIMEOUT = 20_000

@@ -26,8 +26,6 @@ from hasim.tools.exit_codes import describe_exit_status
 from hasim.tools.live_access import NodeContext
 from hasim.tools.status_format.labels import describe_agent_exit, describe_execution_status
 
-__all__ = ["CONFIGURATION", "execute"]
-
 _UNIMPLEMENTED, _NOT_INSTALLED, _UNSAFE = 3, 5, 107
 _TIMED_OUT, _ERROR, _MISSING = 2, 4, 7
 """Execution statuses of an operation (``op-status``)."""

@@ -8,8 +8,6 @@ from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.tools.crm_resource.invocation import Invocation, ToolError
 
-__all__ = ["make_timeout_error", "parse_time_limit", "wait_until_stable"]
-
 _STEP = 0.5
 _TIMEOUT = 3600.0
 

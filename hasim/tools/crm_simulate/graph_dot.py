@@ -8,8 +8,6 @@ from hasim.pacemaker.scheduler.actions.action import Action, notify_key, operati
 from hasim.pacemaker.scheduler.actions.flags import IF_ON_SAME_NODE_OR_TARGET, IN_GRAPH, NONE, OPTIONAL, PSEUDO
 from hasim.pacemaker.scheduler.decide import Decision
 
-__all__ = ["render_transition_dot"]
-
 
 def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
     """Return the graph with actions as nodes and orderings as edges; those that are executed are bold, others dashed.

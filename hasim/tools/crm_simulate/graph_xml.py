@@ -7,8 +7,6 @@ from collections.abc import Mapping
 from hasim.cib import Element, write_xml
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse, Transition
 
-__all__ = ["render_transition_xml"]
-
 
 def render_transition_xml(transition: Transition) -> str:
     """Return the XML text of the whole graph."""

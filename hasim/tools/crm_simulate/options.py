@@ -8,9 +8,6 @@ from hasim.pacemaker.simulate.injection import Injections
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
 
-__all__ = ["TOOL", "SimulateOptions"]
-
-
 _SOURCES = ("live-check", "xml-file", "xml-pipe")
 _TOPICS = ("output", "operations", "synthetic", "artifact", "source")
 TOOL = ToolSpec(

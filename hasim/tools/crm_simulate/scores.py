@@ -13,8 +13,6 @@ from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.scores import ScoreRecord
 
-__all__ = ["CapacityRow", "Row", "UtilizationRow", "build_score_element", "collect_score_rows", "format_score_row"]
-
 _PLACING = "pcmk__assign_resource"
 
 

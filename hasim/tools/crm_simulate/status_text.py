@@ -18,8 +18,6 @@ from hasim.tools.status_format.failures import format_failure, list_failures
 from hasim.tools.status_format.node_attributes import format_attributes, list_attribute_nodes
 from hasim.tools.status_format.operation_history import build_migration_summary
 
-__all__ = ["StatusSections", "format_status"]
-
 
 @dataclass(frozen=True, slots=True)
 class StatusSections:

@@ -22,8 +22,6 @@ from hasim.tools.options import ParsedArgs
 from hasim.tools.status_format import DisplayOptions
 from hasim.tools.status_format.labels import format_role
 
-__all__ = ["build_actions_element", "build_modifications_element", "build_status_element", "build_steps_element"]
-
 
 def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, context: ProgramContext) -> Element:
     """Return the status of a cluster, in the form of this dialect's crm_mon."""

@@ -11,20 +11,6 @@ from enum import Enum
 from hasim.cib import Cib, Element
 from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
-__all__ = [
-    "Change",
-    "ConstraintClearing",
-    "ContainerCreation",
-    "ContainerRemoval",
-    "ObjectCreation",
-    "ObjectDeletion",
-    "ObjectReplacement",
-    "OperationChange",
-    "SectionReplacement",
-    "ValueChange",
-    "ValueKind",
-]
-
 
 class ValueKind(Enum):
     """The kind of an attribute, as (CIB section, tag of its attribute sets)."""

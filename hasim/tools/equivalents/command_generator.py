@@ -20,8 +20,6 @@ from hasim.tools.equivalents.changes import (
 )
 from hasim.tools.equivalents.language import ShellCommand
 
-__all__ = ["CommandGenerator"]
-
 
 class CommandGenerator(ABC):
     """Turns changes into commands of one language; a subclass has one method for each kind of change."""

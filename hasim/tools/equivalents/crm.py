@@ -26,8 +26,6 @@ from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 from hasim.tools.equivalents.low_level import LowLevelGenerator, get_node_name, match_move_or_ban
 
-__all__ = ["CrmGenerator"]
-
 _SET_VERBS = {ValueKind.PARAMETER: "param", ValueKind.META: "meta", ValueKind.UTILIZATION: "utilization"}
 _DEFAULT_SETS = {
     ValueKind.PROPERTY: "cib-bootstrap-options",

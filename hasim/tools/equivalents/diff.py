@@ -26,8 +26,6 @@ from hasim.tools.equivalents.changes import (
 )
 from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain, normalize_config
 
-__all__ = ["diff_configurations"]
-
 _VALUE_SECTIONS = {
     "crm_config": ValueKind.PROPERTY,
     "rsc_defaults": ValueKind.RSC_DEFAULT,

@@ -23,8 +23,6 @@ from hasim.cib.values import is_true, parse_boolean
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crmsh.normalize import normalize_element
 
-__all__ = ["SET_TAGS", "Meaning", "is_default_meta_value", "is_equivalent_config", "is_plain", "normalize_config"]
-
 SET_TAGS = ("cluster_property_set", "instance_attributes", "meta_attributes", "utilization")
 _NAMELESS = frozenset(
     (

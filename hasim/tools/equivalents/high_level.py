@@ -11,8 +11,6 @@ from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand
 from hasim.tools.equivalents.low_level import LowLevelGenerator
 
-__all__ = ["META_DEFAULTS", "HighLevelGenerator"]
-
 META_DEFAULTS = {"target-role": "Started", "is-managed": "true"}
 """The meta-attributes that have verbs (as `stop` and `unmanage`), with their default values."""
 

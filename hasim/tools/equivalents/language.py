@@ -7,8 +7,6 @@ from enum import StrEnum
 
 from hasim.linux.shell_quoting import quote_command
 
-__all__ = ["CommandLanguage", "ShellCommand", "make_command"]
-
 
 class CommandLanguage(StrEnum):
     """The tools to which a command belongs."""

@@ -20,8 +20,6 @@ from hasim.tools.equivalents.changes import (
 from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 
-__all__ = ["LowLevelGenerator", "get_node_name", "match_move_or_ban"]
-
 _SCOPES = {ValueKind.RSC_DEFAULT: ["--type", "rsc_defaults"], ValueKind.OP_DEFAULT: ["--type", "op_defaults"]}
 _FLAGS = {
     ValueKind.META: ["--meta"],

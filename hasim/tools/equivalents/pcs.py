@@ -30,8 +30,6 @@ from hasim.tools.equivalents.pcs_resources import (
     has_parameters,
 )
 
-__all__ = ["PcsGenerator"]
-
 _DEFAULTS = {ValueKind.RSC_DEFAULT: ["resource", "defaults"], ValueKind.OP_DEFAULT: ["resource", "op", "defaults"]}
 _NODE_VERBS = {("standby", True): "standby", ("standby", False): "unstandby"}
 _NODE_VERBS |= {("maintenance", True): "maintenance", ("maintenance", False): "unmaintenance"}

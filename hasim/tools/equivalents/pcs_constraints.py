@@ -6,8 +6,6 @@ from collections.abc import Sequence
 
 from hasim.cib import Cib, Element
 
-__all__ = ["build_constraint_arguments"]
-
 _SET_OPTIONS = {
     "rsc_colocation": ("score",),
     "rsc_order": ("kind", "symmetrical"),

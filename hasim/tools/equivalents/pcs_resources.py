@@ -9,14 +9,6 @@ from hasim.tools.crmsh.agents import AgentMetadata, get_resource_agent
 from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain
 from hasim.tools.equivalents.language import ShellCommand, make_command
 
-__all__ = [
-    "build_container_commands",
-    "build_resource_commands",
-    "format_assignments",
-    "get_pcs_noun",
-    "has_parameters",
-]
-
 
 def get_pcs_noun(element: Element) -> str:
     """Return the noun of pcs for a resource: `stonith` for fence devices, `resource` for all others."""

@@ -17,8 +17,6 @@ from hasim.tools.equivalents.verbs import get_verb, select_optional_parts
 from hasim.tools.options import UsageError, parse_args
 from hasim.tools.tool_registry import get_tool
 
-__all__ = ["ROWS", "translate_runtime_command"]
-
 Row = tuple[Sequence[str], Sequence[str], Sequence[str]]
 
 

@@ -11,8 +11,6 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "attrd_updater"]
-
 TOOL = ToolSpec(
     "attrd_updater",
     "Sets and asks for transient node attributes.",

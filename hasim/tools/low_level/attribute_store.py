@@ -10,8 +10,6 @@ from hasim.cib import Cib, Element
 from hasim.cib.edits.elements import expand_increment
 from hasim.cib.edits.nvpairs import NvpairMatch, add_pair, delete_pair, find_pairs
 
-__all__ = ["AttributeLocation", "find_node_id", "get_stored_value"]
-
 _SET_TAGS = {"rsc_defaults": "meta_attributes", "op_defaults": "meta_attributes", "crm_config": "cluster_property_set"}
 _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets"}
 

@@ -23,8 +23,6 @@ from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupporte
 from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
 from hasim.tools.version import get_feature_set, get_newest_schema
 
-__all__ = ["TOOL", "cibadmin"]
-
 TOOL = ToolSpec(
     "cibadmin",
     "Shows and edits the CIB as XML.",

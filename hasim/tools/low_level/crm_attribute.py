@@ -15,8 +15,6 @@ from hasim.tools.low_level.attribute_store import AttributeLocation, find_node_i
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_attribute"]
-
 _VALUE = OptionArity.VALUE
 _OPTIONS = (
     Option("name", "n", "name", _VALUE, help="attribute name", more=("attr-name",)),

@@ -8,8 +8,6 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_diff"]
-
 TOOL = ToolSpec(
     "crm_diff",
     "Compares two configurations, or applies a difference to one.",

@@ -11,8 +11,6 @@ from hasim.tools.exit_codes import EXITS, LEGACY, RESULTS, SYSTEM
 from hasim.tools.options import Option, ParsedArgs
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_error"]
-
 TOOL = ToolSpec(
     "crm_error",
     "Says what error numbers mean.",

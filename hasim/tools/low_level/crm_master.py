@@ -7,8 +7,6 @@ from hasim.linux.programs.registry import run_program
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_master"]
-
 TOOL = ToolSpec(
     "crm_master",
     "Asks for a resource's promotion score, sets it and deletes it; crm_attribute --promotion does the same.",

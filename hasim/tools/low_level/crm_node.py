@@ -9,8 +9,6 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_node"]
-
 TOOL = ToolSpec(
     "crm_node",
     "Tells about cluster nodes.",

@@ -12,8 +12,6 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_rule"]
-
 TOOL = ToolSpec(
     "crm_rule",
     "Says whether rules of the configuration are in effect.",

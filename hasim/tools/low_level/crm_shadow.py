@@ -15,8 +15,6 @@ from hasim.tools.shadow_cib import get_active_shadow, get_shadow_path
 from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
 from hasim.tools.version import get_feature_set, get_newest_schema
 
-__all__ = ["TOOL", "crm_shadow"]
-
 _VALUE = OptionArity.VALUE
 TOOL = ToolSpec(
     "crm_shadow",

@@ -9,8 +9,6 @@ from hasim.tools.low_level.attribute_store import AttributeLocation, find_node_i
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_standby"]
-
 TOOL = ToolSpec(
     "crm_standby",
     "Puts nodes into standby and back.",

@@ -12,8 +12,6 @@ from hasim.tools.status_format.bans_and_tickets import sort_tickets
 from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
 from hasim.tools.working_set import add_constraints, unpack_working_set
 
-__all__ = ["TOOL", "crm_ticket"]
-
 _VALUE = OptionArity.VALUE
 TOOL = ToolSpec(
     "crm_ticket",

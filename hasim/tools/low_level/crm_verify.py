@@ -18,8 +18,6 @@ from hasim.tools.low_level.verify_config import verify_configuration
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "crm_verify", "verify"]
-
 MORE_WORDS = replace(VERBOSE, help="show errors; twice: warnings, too", idle=False)
 TOOL = ToolSpec(
     "crm_verify",

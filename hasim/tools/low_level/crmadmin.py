@@ -12,8 +12,6 @@ from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupporte
 from hasim.tools.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
 from hasim.tools.working_set import unpack_working_set
 
-__all__ = ["TOOL", "crmadmin"]
-
 TOOL = ToolSpec(
     "crmadmin",
     "Asks controllers about themselves.",

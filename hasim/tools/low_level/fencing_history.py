@@ -11,17 +11,6 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.fencing.client import FencerClient
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 
-__all__ = [
-    "FencingHistory",
-    "build_fencing_element",
-    "build_fencing_elements",
-    "format_fencing_action",
-    "format_fencing_event",
-    "format_fencing_summary",
-    "format_legacy_fencing",
-    "get_fencing_history",
-]
-
 _WORDS = {"on": "unfencing", "off": "turning off"}
 
 

@@ -12,8 +12,6 @@ from collections.abc import Iterator
 from hasim.cib import Cib, Element, write_xml
 from hasim.tools.crmsh.schema import CibSchema
 
-__all__ = ["format_schema_errors"]
-
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}
 _BOOLEAN = ("true", "false", "1", "0")
 

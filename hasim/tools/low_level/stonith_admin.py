@@ -17,8 +17,6 @@ from hasim.tools.low_level.fencing_history import build_fencing_element, format_
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options
 from hasim.tools.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
 
-__all__ = ["TOOL", "stonith_admin"]
-
 TOOL = ToolSpec(
     "stonith_admin",
     "Access the fencing of a cluster.",

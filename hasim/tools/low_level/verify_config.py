@@ -14,8 +14,6 @@ from hasim.cib.schema.integrity import find_schema_violations
 from hasim.tools.low_level.schema_errors import format_schema_errors
 from hasim.tools.low_level.verify_meta_attributes import ROLES, check_meta_attributes, check_number, is_duration
 
-__all__ = ["verify_configuration"]
-
 _TRUE = ("true", "on", "yes", "y", "1")
 _FALSE = ("false", "off", "no", "n", "0")
 _NO_FENCING = (

@@ -12,8 +12,6 @@ from collections.abc import Iterator, Mapping
 from hasim.cib import Cib, CibError, Element
 from hasim.pacemaker.scheduler.unpack.resources import MOST_INSTANCES
 
-__all__ = ["ROLES", "Issue", "check_meta_attributes", "check_number", "is_duration"]
-
 Issue = tuple[str, str, str]
 """The function of Pacemaker that logs it, the level, the text."""
 ROLES = ("stopped", "started", "promoted", "unpromoted", "master", "slave")

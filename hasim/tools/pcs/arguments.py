@@ -6,16 +6,6 @@ from collections.abc import Collection, Sequence
 
 from hasim.tools.pcs.errors import PcsUsageError
 
-__all__ = [
-    "group_by_keyword",
-    "parse_allowed_assignments",
-    "parse_assignments",
-    "parse_operations",
-    "parse_option_pairs",
-    "parse_resource_reference",
-    "split_option",
-]
-
 
 def split_option(word: str, *, allow_empty: bool = True) -> tuple[str, str]:
     """Split a word `name=value`; raises PcsUsageError if it has another form."""

@@ -10,16 +10,6 @@ from collections.abc import Iterable, Sequence
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.ids import collect_used_ids, make_child_id, make_unique_id
 
-__all__ = [
-    "find_element",
-    "get_value",
-    "make_nvset",
-    "replace_child",
-    "set_values",
-    "set_values_in_first_set",
-    "update_nvset",
-]
-
 Pairs = Sequence[tuple[str, str]]
 
 

@@ -12,16 +12,6 @@ from hasim.cib import Unsupported
 if TYPE_CHECKING:
     from hasim.tools.pcs.invocation import Invocation
 
-__all__ = [
-    "NOUNS",
-    "PcsCommand",
-    "command",
-    "find_command",
-    "list_commands",
-    "list_next_words",
-    "register_deprecated",
-    "register_unsupported",
-]
 
 Function = Callable[["Invocation", list[str]], None]
 

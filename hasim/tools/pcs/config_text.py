@@ -13,8 +13,6 @@ from hasim.tools.pcs.resource.bundle_text import format_bundle
 from hasim.tools.pcs.resource.primitive import CHECK_LEVEL
 from hasim.tools.pcs.roles import modernize_role
 
-__all__ = ["format_nvset", "format_resource", "get_operation_pairs", "get_pairs", "indent_lines"]
-
 _OPERATION = (
     "interval",
     "id",

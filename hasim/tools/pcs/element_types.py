@@ -6,8 +6,6 @@ from collections.abc import Collection
 
 from hasim.cib import Cib, Element
 
-__all__ = ["describe_tag", "find_defining_element"]
-
 
 def describe_tag(tag: str) -> str:
     """Return the tag with its indefinite article."""

@@ -6,8 +6,6 @@ from collections.abc import Collection
 
 from hasim.tools.pcs.invocation import format_quoted_list
 
-__all__ = ["format_invalid_options", "format_invalid_value", "format_missing_options"]
-
 
 def format_invalid_options(names: Collection[str], allowed: Collection[str], kind: str = "") -> str:
     """Return the message for unknown options, which lists the allowed ones."""

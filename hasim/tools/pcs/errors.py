@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-__all__ = ["CANNOT_CONTINUE", "PcsError", "PcsExit", "PcsUsageError"]
-
 CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"
 
 

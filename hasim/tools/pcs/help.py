@@ -8,8 +8,6 @@ from textwrap import wrap
 from hasim.tools.pcs.command_registry import NOUNS, PcsCommand, list_commands
 from hasim.tools.pcs.options import OPTIONS
 
-__all__ = ["format_main_usage", "format_usage"]
-
 _ABOUT = {
     "resource": "resources: create, change, move, start and stop them",
     "cluster": "the cluster as a whole: set up, start and stop it, its configuration file",

@@ -7,8 +7,6 @@ from collections.abc import Collection
 
 from hasim.cib import Cib, Element
 
-__all__ = ["collect_used_ids", "find_id_error", "make_child_id", "make_unique_id", "sanitize_id"]
-
 _NOT_FIRST = re.compile(r"[^a-zA-Z_]")
 _NOT_OTHER = re.compile(r"[^a-zA-Z0-9_.-]")
 _UNCOUNTED = ("acl_target", "obj_ref", "resource_ref", "role")

@@ -16,8 +16,6 @@ from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import bump_version
 from hasim.tools.pcs.errors import CANNOT_CONTINUE, PcsError, PcsExit
 
-__all__ = ["FORCE", "Invocation", "format_quoted_list", "tolerate_unknown_agents"]
-
 _REFUSED = "Call failed: Update does not conform to the configured schema"
 _ATTRIBUTES = {
     tag: frozenset(names.split())

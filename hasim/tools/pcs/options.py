@@ -8,8 +8,6 @@ from collections.abc import Sequence
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.errors import PcsError
 
-__all__ = ["OPTIONS", "find_negative_numbers", "split_options"]
-
 _VALUE = OptionArity.VALUE
 OPTIONS = (
     Option("-f", "f", "", _VALUE, help="work on the CIB in this file"),

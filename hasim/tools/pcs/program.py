@@ -15,8 +15,6 @@ from hasim.tools.pcs.help import format_main_usage, format_usage
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.options import find_negative_numbers, split_options
 
-__all__ = ["pcs"]
-
 VERSION = "0.11.5"
 
 

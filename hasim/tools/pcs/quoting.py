@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-__all__ = ["format_pairs", "quote_if_needed"]
-
 
 def quote_if_needed(text: str, characters: str) -> str:
     """Return the text in quotes if it contains any of the characters; in single quotes if it contains double ones."""

@@ -7,8 +7,6 @@ from hasim.tools.pcs.cib_edits import replace_child
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_parent, find_resource
 
-__all__ = ["find_referring_constraints", "remove_references"]
-
 _ENDS = ("rsc", "first", "then", "with-rsc")
 _ORDER = ("rsc_colocation", "rsc_location", "rsc_order", "rsc_ticket")
 

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from hasim.cib import Cib
 
-__all__ = ["ROLES", "format_attribute_value", "get_schema_role", "get_schema_version", "modernize_role"]
-
 ROLES = ("Master", "Promoted", "Slave", "Started", "Stopped", "Unpromoted")
 _NEWER = {"Master": "Promoted", "Slave": "Unpromoted"}
 _OLDER = {newer: older for older, newer in _NEWER.items()}

@@ -9,8 +9,6 @@ from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import MemoryFiles
 from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["SimulatedOperation", "SimulationResult", "simulate_transition"]
-
 _WATCHED = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")
 
 

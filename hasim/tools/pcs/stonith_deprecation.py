@@ -7,8 +7,6 @@ from collections.abc import Sequence
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_resource
 
-__all__ = ["warn_about_resource", "warn_about_stonith"]
-
 
 def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
     """Write a deprecation warning if one of the ids belongs to a fence device; `instead` is the right command."""

@@ -12,8 +12,6 @@ from hasim.tools.hash_order import sort_in_hash_order
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.nodes import format_node_name
 
-__all__ = ["Ban", "format_bans", "format_tickets", "get_grant_time", "list_bans", "sort_tickets"]
-
 
 @dataclass(frozen=True, slots=True)
 class Ban:

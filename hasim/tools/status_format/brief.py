@@ -10,8 +10,6 @@ from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.labels import format_agent
 from hasim.tools.status_format.list_entry import ListEntry
 
-__all__ = ["build_brief_entries"]
-
 
 def build_brief_entries(
     resources: Iterable[Primitive], style: DisplayOptions, *, totals: bool = False

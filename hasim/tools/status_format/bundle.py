@@ -9,8 +9,6 @@ from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.list_entry import ListEntry
 from hasim.tools.status_format.primitive import build_primitive_entry, format_primitive, get_css_class
 
-__all__ = ["build_bundle_entry", "list_replica_parts", "list_visible_replicas"]
-
 
 def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
     """Return the entry of a bundle with its replicas; None if no replica is shown.

@@ -8,8 +8,6 @@ from dataclasses import dataclass
 from hasim.pacemaker.scheduler.model import Primitive, Resource, Role, WorkingSet
 from hasim.tools.status_format.display_options import DisplayOptions
 
-__all__ = ["ResourceCounts", "count_resources", "format_node_count", "format_resource_count"]
-
 
 @dataclass(frozen=True, slots=True)
 class ResourceCounts:

@@ -6,8 +6,6 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect
 
-__all__ = ["DisplayOptions"]
-
 
 @dataclass(frozen=True, slots=True)
 class DisplayOptions:

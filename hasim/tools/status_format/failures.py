@@ -10,8 +10,6 @@ from hasim.pacemaker.scheduler.model import FailedOperation, WorkingSet
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.labels import describe_agent_exit, describe_execution_status, format_duration
 
-__all__ = ["format_failure", "get_recorded_value", "is_masked_probe", "list_failures"]
-
 Clock = Callable[[float], str]
 
 _PENDING = 193

@@ -12,8 +12,6 @@ from hasim.tools.status_format.labels import describe_probe_result, format_role
 from hasim.tools.status_format.list_entry import ListEntry
 from hasim.tools.status_format.primitive import build_primitive_entry, find_failed_probe
 
-__all__ = ["build_resource_entry", "is_selected", "list_active_nodes"]
-
 
 def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:
     """Return the entry of a resource with everything in it; None if nothing of it is shown.

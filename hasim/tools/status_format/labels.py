@@ -5,19 +5,6 @@ from __future__ import annotations
 from hasim.cib import Dialect, HistoryEntry
 from hasim.pacemaker.scheduler.model import Primitive, Role
 
-__all__ = [
-    "RECORDED_RC",
-    "RECORDED_TASK",
-    "describe_agent_exit",
-    "describe_execution_status",
-    "describe_probe_result",
-    "format_agent",
-    "format_duration",
-    "format_role",
-    "get_recorded_rc",
-    "get_recorded_task",
-]
-
 RECORDED_RC = "recorded-rc-code"
 RECORDED_TASK = "recorded-operation"
 """Additional attributes with the original values of history entries that `hasim.tools.working_set` has rewritten."""

@@ -7,8 +7,6 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect
 
-__all__ = ["ListEntry", "render_entries"]
-
 
 @dataclass(frozen=True, slots=True)
 class ListEntry:

@@ -8,14 +8,6 @@ from hasim.pacemaker.scheduler.model import Node, Primitive, WorkingSet
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.tools.status_format.display_options import DisplayOptions
 
-__all__ = [
-    "compute_expected_score",
-    "format_attributes",
-    "list_attribute_nodes",
-    "list_visible_attributes",
-    "parse_leading_int",
-]
-
 _HIDDEN = ("shutdown", "terminate", "standby", "fail-count", "last-failure", "probe_complete", "#")
 _HIDDEN_SINCE_2 = ("shutdown", "terminate", "standby", "fail-count", "last-failure", "#")
 

@@ -8,17 +8,6 @@ from hasim.pacemaker.scheduler.model import Node, NodeKind, WorkingSet
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.list_entry import ListEntry
 
-__all__ = [
-    "build_node_entries",
-    "format_feature_set",
-    "format_node_heading",
-    "format_node_line",
-    "format_node_name",
-    "format_node_status",
-    "get_node_feature_set",
-    "has_mixed_versions",
-]
-
 _PREFIX = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "Remote", NodeKind.GUEST: "Guest"}
 _LISTS = (
     ("Online", NodeKind.CLUSTER, True),

@@ -15,16 +15,6 @@ from hasim.tools.status_format.labels import describe_agent_exit, get_recorded_r
 from hasim.tools.status_format.list_entry import ListEntry
 from hasim.tools.status_format.nodes import format_node_heading
 
-__all__ = [
-    "build_migration_summary",
-    "build_operation_entries",
-    "get_last_change",
-    "has_history",
-    "list_history_nodes",
-    "list_operations",
-    "list_resource_histories",
-]
-
 Clock = Callable[[float], str]
 _NOT_RUNNING = 7
 

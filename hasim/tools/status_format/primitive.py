@@ -8,15 +8,6 @@ from hasim.tools.status_format.failures import get_recorded_value, is_masked_pro
 from hasim.tools.status_format.labels import describe_probe_result, format_agent, format_role
 from hasim.tools.status_format.list_entry import ListEntry
 
-__all__ = [
-    "PENDING_STATES",
-    "build_primitive_entry",
-    "find_failed_probe",
-    "format_primitive",
-    "get_css_class",
-    "get_displayed_role",
-]
-
 PENDING_STATES = {
     "start": "Starting",
     "stop": "Stopping",

@@ -11,8 +11,6 @@ from hasim.tools.status_format.groups_and_clones import build_resource_entry, is
 from hasim.tools.status_format.list_entry import ListEntry
 from hasim.tools.status_format.primitive import format_primitive, get_css_class
 
-__all__ = ["build_node_resource_entries", "build_resource_entries", "list_visible_resources"]
-
 
 def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
     """Return the entries of all top-level resources that the options select, in their order in the working set."""

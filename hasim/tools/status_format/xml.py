@@ -23,8 +23,6 @@ from hasim.tools.status_format.nodes import get_node_feature_set, get_node_healt
 from hasim.tools.status_format.primitive import PENDING_STATES, get_displayed_role
 from hasim.tools.xml_output import format_boolean
 
-__all__ = ["build_node_element", "build_primitive_element", "build_resource_element"]
-
 _HEALTH = {1: "green", 0: "yellow", -1: "red"}
 
 

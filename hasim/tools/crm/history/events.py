@@ -14,8 +14,6 @@ from functools import cached_property
 
 from hasim.cib import Cib, Dialect
 
-__all__ = ["EventIndex", "LogLine", "LoggedTransition", "find_events"]
-
 _OLD = {"controller": "crmd", "scheduler": "pengine", "executor": "lrmd", "fencer": "stonith-ng"}
 _NEW = {
     "controller": "pacemaker-controld",

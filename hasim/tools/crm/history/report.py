@@ -15,18 +15,6 @@ from hasim.tools.crm.history.events import EventIndex, LoggedTransition, LogLine
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.live_access import NodeContext
 
-__all__ = [
-    "FOLDER",
-    "HistoryReport",
-    "collect_events",
-    "find_period_end",
-    "format_date",
-    "format_datetime",
-    "format_time",
-    "get_report",
-    "read_scheduler_input",
-]
-
 FOLDER = "/var/cache/crm/history-root/live"
 _HOUR = 3600
 _TAIL = 2048

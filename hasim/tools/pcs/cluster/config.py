@@ -25,8 +25,6 @@ from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["get_links", "push", "read_conf"]
-
 _PREFIXES = {"compression": "knet_compression_", "crypto": "crypto_"}
 _FIXED = ("ip_version", "netmtu")
 """Transport options that can only be changed while Corosync is stopped."""

@@ -7,19 +7,6 @@ from dataclasses import replace
 
 from hasim.pacemaker.corosync.conf import ConfSection
 
-__all__ = [
-    "LINK_NAMES",
-    "format_conf",
-    "get_node_name",
-    "get_options",
-    "get_transport",
-    "list_node_sections",
-    "list_used_links",
-    "remove_empty_sections",
-    "set_section_options",
-    "update_two_node",
-]
-
 LINK_NAMES = {
     "linknumber": "linknumber",
     "link_priority": "knet_link_priority",

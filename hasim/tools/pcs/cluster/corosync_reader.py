@@ -7,8 +7,6 @@ from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["PATH", "get_cluster_name", "list_corosync_nodes", "load_corosync_conf"]
-
 PATH = "/etc/corosync/corosync.conf"
 
 

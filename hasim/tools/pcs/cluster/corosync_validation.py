@@ -9,8 +9,6 @@ from collections.abc import Callable, Mapping
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["KINDS", "check_crypto", "check_options", "check_pings", "check_window"]
-
 Kind = tuple[Callable[[str], bool], str]
 _NUMBER = re.compile(r"\d+")
 

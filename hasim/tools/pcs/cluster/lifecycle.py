@@ -16,8 +16,6 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.settings.status import print_cluster_summary
 
-__all__ = ["destroy_on", "require_node", "require_stopped", "run_on_node", "start_nodes", "would_lose_quorum"]
-
 _OFF = "Cannot initialize CMAP service"
 _KEY = "/etc/corosync/authkey"
 _STATE = (

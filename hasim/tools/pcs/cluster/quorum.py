@@ -13,8 +13,6 @@ from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["format_quorum", "show_status"]
-
 _STANDING = "last_man_standing"
 _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all")
 

@@ -10,15 +10,6 @@ from hasim.cib.values import is_true
 from hasim.tools.pcs.constraint.rule_text import format_rule_details
 from hasim.tools.pcs.roles import format_attribute_value, modernize_role
 
-__all__ = [
-    "format_colocation",
-    "format_constraints",
-    "format_locations",
-    "format_order",
-    "format_set_constraint",
-    "format_ticket",
-]
-
 _ORDER_OWN = ("first", "then", "first-action", "then-action", "id", "score", "kind", "symmetrical")
 
 

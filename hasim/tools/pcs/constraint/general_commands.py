@@ -15,8 +15,6 @@ from hasim.tools.pcs.errors import PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.references import find_referring_constraints
 
-__all__ = ["format_colocations", "format_orders", "format_tickets"]
-
 
 def format_orders(cib: Cib, *, with_ids: bool) -> list[str]:
     """Return the lines that list all order constraints."""

@@ -11,8 +11,6 @@ from hasim.cib.dates import parse_date
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.ids import make_unique_id
 
-__all__ = ["build_rule_element"]
-
 _COMPARISONS = ("eq", "ne", "lt", "gt", "lte", "gte")
 _PREFIXES = ("defined", "not_defined")
 _TYPES = {

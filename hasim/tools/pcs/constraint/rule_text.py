@@ -8,8 +8,6 @@ from hasim.cib import Element
 from hasim.tools.pcs.quoting import format_pairs, quote_if_needed
 from hasim.tools.pcs.roles import format_attribute_value
 
-__all__ = ["State", "format_canonical_rule", "format_rule_details", "format_set_rule", "unparse_rule"]
-
 State = Callable[[Element], str]
 
 

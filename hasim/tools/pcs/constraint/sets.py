@@ -17,8 +17,6 @@ from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_parent, find_parent_bundle, find_parent_clone
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
 
-__all__ = ["add_sets", "find_resource_error"]
-
 _SET_OPTIONS = ("action", "require-all", "role", "sequential")
 _VALUES = {
     "action": ("demote", "promote", "start", "stop"),

@@ -11,8 +11,6 @@ from hasim.tools.pcs.ids import collect_used_ids, find_id_error
 from hasim.tools.pcs.invocation import FORCE, Invocation
 from hasim.tools.pcs.lookup import find_parent_bundle, find_parent_clone, find_resource
 
-__all__ = ["check_new_id", "check_resource", "check_score", "is_score", "parse_options", "reject_duplicates"]
-
 
 def check_resource(run: Invocation, cib: Cib, id: str) -> None:
     """Raise PcsError if there is no such resource, or if it is inside a clone or bundle, whose id is needed instead.

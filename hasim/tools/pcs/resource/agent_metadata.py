@@ -12,17 +12,6 @@ from hasim.tools.pcs.error_messages import format_invalid_options, format_missin
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = [
-    "AgentName",
-    "ResolvedAgent",
-    "check_changed",
-    "check_new",
-    "find_agent",
-    "resolve_agent",
-    "resolve_agent_name",
-    "resolve_resource_agent",
-]
-
 _TRACING = ("trace_file", "trace_ra")
 """Parameters that the OCF shell functions read for every agent."""
 

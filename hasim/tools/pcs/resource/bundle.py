@@ -26,8 +26,6 @@ from hasim.tools.pcs.resource.bundle_validation import (
 )
 from hasim.tools.pcs.resource.wait import wait_for
 
-__all__ = ["add_to_bundle", "check_accessible", "find_bundle"]
-
 _TYPES = ("docker", "podman", "rkt")
 _MAPS = ("port-map", "storage-map")
 _KEYWORDS = ("meta", "container", "network", *_MAPS)

@@ -7,15 +7,6 @@ from collections.abc import Callable, Iterable, Sequence
 from hasim.cib import Element
 from hasim.cib.values import is_true
 
-__all__ = [
-    "find_container",
-    "format_bundle",
-    "get_container_pairs",
-    "get_network_pairs",
-    "get_port_pairs",
-    "get_storage_pairs",
-]
-
 _CONTAINERS = ("docker", "podman", "rkt")
 _CONTAINER = ("image", "replicas", "replicas-per-host", "promoted-max", "run-command", "network", "options")
 _NETWORK = ("ip-range-start", "control-port", "host-interface", "host-netmask", "add-host")

@@ -12,15 +12,6 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import list_members
 from hasim.tools.pcs.resource.bundle_text import find_container
 
-__all__ = [
-    "check_container",
-    "check_container_change",
-    "check_network",
-    "check_ports",
-    "check_storage",
-    "format_unsupported_container",
-]
-
 _CONTAINER = ("image", "masters", "network", "options", "promoted-max", "run-command", "replicas", "replicas-per-host")
 _NETWORK = ("control-port", "host-interface", "host-netmask", "ip-range-start")
 _PORT = ("id", "port", "internal-port", "range")

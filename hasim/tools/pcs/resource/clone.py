@@ -17,8 +17,6 @@ from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, format_missing_agent, resolve_resource_agent
 from hasim.tools.pcs.resource.wait import wait_for
 
-__all__ = ["check_promotable", "is_promotable_agent"]
-
 _ENDS = ("rsc", "first", "then", "with-rsc")
 
 

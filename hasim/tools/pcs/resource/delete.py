@@ -12,8 +12,6 @@ from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import find_running_nodes
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-__all__ = ["delete_resource"]
-
 
 @command("resource delete|remove", "<resource, group or clone id>", options="-f --force")
 def delete(run: Invocation, words: list[str]) -> None:

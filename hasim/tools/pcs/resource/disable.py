@@ -13,8 +13,6 @@ from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.simulation import SimulatedOperation, SimulationResult, simulate_transition
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-__all__ = ["disable"]
-
 _NONE = "You must specify resource(s) to disable"
 
 

@@ -10,8 +10,6 @@ from hasim.cib import Cib
 from hasim.cib.duration import read_duration
 from hasim.cib.score import INFINITY, parse_score
 
-__all__ = ["format_failcounts"]
-
 _NAME = re.compile(r"fail-count-(.+)#(.+)_(\d+)$")
 
 

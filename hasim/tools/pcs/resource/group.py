@@ -13,8 +13,6 @@ from hasim.tools.pcs.lookup import find_any_resource, find_parent, find_resource
 from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
 
-__all__ = ["move_out_of_group"]
-
 
 @command(
     "resource group add",

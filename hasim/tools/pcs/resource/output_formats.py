@@ -21,8 +21,6 @@ from hasim.tools.pcs.resource.bundle_text import (
 )
 from hasim.tools.pcs.roles import modernize_role
 
-__all__ = ["ResourceSelection", "format_commands", "format_json"]
-
 Json = dict[str, object]
 
 

@@ -14,8 +14,6 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, check_new
 from hasim.tools.pcs.roles import ROLES, get_schema_role, modernize_role
 
-__all__ = ["build_operation_element", "make_primitive"]
-
 _ATTRIBUTES: tuple[str, ...] = (
     "OCF_CHECK_LEVEL",
     "description",

@@ -14,8 +14,6 @@ from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_parent
 from hasim.tools.pcs.resource.bundle_text import find_container
 from hasim.tools.pcs.resource.output_formats import ResourceSelection, format_commands, format_json
 
-__all__ = ["format_config", "show_config", "show_status"]
-
 _LABELS = {True: "stonith device", False: "resource"}
 _FORMATS = ("text", "cmd", "json")
 

@@ -14,17 +14,6 @@ from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_parent
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-__all__ = [
-    "cleanup",
-    "enable",
-    "list_unique_ids",
-    "refresh",
-    "resolve_resources",
-    "set_meta_for_all",
-    "show_failcounts",
-    "warn_unmanaged",
-]
-
 _RERUN = "Re-run with '--monitor' to enable them."
 
 

@@ -18,8 +18,6 @@ from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.roles import ROLES, get_schema_role, modernize_role
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-__all__ = ["update_resource"]
-
 _OP_OPTIONS: tuple[str, ...] = (
     "id",
     "name",

@@ -5,8 +5,6 @@ from __future__ import annotations
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["wait_for", "wait_until_idle"]
-
 
 def wait_until_idle(run: Invocation) -> None:
     """With `--wait`, wait until the cluster has nothing left to do; raises PcsError after the given time."""

@@ -13,8 +13,6 @@ from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["format_alerts"]
-
 _SETS = (("instance_attributes", "Options"), ("meta_attributes", "Meta options"))
 _OPTIONS = " [options <name>=<value>...] [meta <name>=<value>...]"
 

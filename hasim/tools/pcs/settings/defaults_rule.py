@@ -11,8 +11,6 @@ from hasim.tools.pcs.ids import make_child_id
 from hasim.tools.pcs.invocation import format_quoted_list
 from hasim.tools.pcs.settings.defaults_rule_parser import RuleNode, RuleSyntaxError, parse_defaults_rule
 
-__all__ = ["build_rule_element", "iter_rule_errors", "parse"]
-
 _LIMITS: dict[str, tuple[int, int] | None] = {
     "hours": (0, 23),
     "monthdays": (1, 31),

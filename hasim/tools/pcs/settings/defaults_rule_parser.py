@@ -10,8 +10,6 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-__all__ = ["RuleNode", "RuleSyntaxError", "parse_defaults_rule"]
-
 _COMPARISONS = ("lte", "lt", "gte", "gt", "eq", "ne")
 _TYPES = ("integer", "number", "string", "version")
 _WORD = re.compile(r"[^\s()]+")

@@ -17,8 +17,6 @@ from hasim.tools.pcs.ids import collect_used_ids
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.settings.sbd import check_timeout
 
-__all__ = ["change_properties", "get_configured_properties"]
-
 READ_ONLY = ("cluster-infrastructure", "cluster-name", "dc-version", "have-watchdog", "last-lrm-refresh")
 _CHOICES = {
     "no-quorum-policy": ("demote", "freeze", "ignore", "stop", "suicide"),

@@ -15,8 +15,6 @@ from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_node
 from hasim.tools.pcs.stonith_deprecation import warn_about_resource
 
-__all__ = ["format_levels"]
-
 _NAMES = {"node": "node", "regexp": "regexp", "attrib": "attribute"}
 
 

@@ -12,8 +12,6 @@ from hasim.tools.pcs.ids import collect_used_ids, find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource
 
-__all__ = ["format_tags"]
-
 
 def _list_tags(cib: Cib) -> list[Element]:
     return cib.section("tags").all("tag")
