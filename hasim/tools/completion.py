@@ -20,8 +20,7 @@ from hasim.tools.crm_mon.options import SECTIONS
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, find_command, list_next_words
-from hasim.tools.pcs.help import format_main_usage
-from hasim.tools.pcs.help import format_usage as pcs_usage
+from hasim.tools.pcs.help import format_main_usage, format_usage
 from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
 from hasim.tools.shell_runner import PATH
@@ -286,7 +285,7 @@ def get_help_at(line: str, cursor: int, source: CompletionSource) -> str:
         return _get_crm_help([*words[1:], *([word] if words and word else [])], source)
     if name == "pcs":
         plain = _strip_options([*words[1:], *([word] if words and word else [])])
-        return pcs_usage(plain).strip("\n") if plain[:1] and plain[0] in NOUNS else format_main_usage().strip("\n")
+        return format_usage(plain).strip("\n") if plain[:1] and plain[0] in NOUNS else format_main_usage().strip("\n")
     known = get_tool(name)
     if known is None:
         return ""

@@ -48,23 +48,8 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin"
 _ALIASES = {"ll": "ls -l"}
 _READS_INPUT = frozenset(
     {
-        *(
-            "awk",
-            "cat",
-            "cibadmin",
-            "crm",
-            "cut",
-            "diff",
-            "egrep",
-            "fgrep",
-            "gawk",
-            "grep",
-            "head",
-            "less",
-            "more",
-            "nl",
-        ),
-        *("sed", "sh", "bash", "sort", "ssh", "tac", "tail", "tee", "tr", "uniq", "wc", "xargs"),
+        *("awk", "cat", "cibadmin", "crm", "cut", "diff", "egrep", "fgrep", "gawk", "grep", "head", "less", "more"),
+        *("nl", "sed", "sh", "bash", "sort", "ssh", "tac", "tail", "tee", "tr", "uniq", "wc", "xargs"),
     }
 )
 """Programs that consume all of their standard input; others leave it to the next command."""

@@ -1,8 +1,8 @@
-"""Console output of crm. Errors go to standard error; in dialect 1.1 all messages do."""
+"""Console output and column layout of crm. Errors go to standard error; in dialect 1.1 all messages do."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.crmsh.message import Diagnostic, Severity
@@ -55,3 +55,19 @@ class Console:
         aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out
         write(f"{level}: {place}{message.text}\n")
+
+
+_WIDTH = 80
+
+
+def format_columns(names: Sequence[str]) -> list[str]:
+    """Return the lines of such a list, filled row by row with as many columns of equal width as fit."""
+    columns = max(1, _WIDTH // (max([8, *map(len, names)]) + 2))
+    width = _WIDTH // columns
+    lines: list[str] = []
+    for start in range(0, len(names), columns):
+        row = names[start : start + columns]
+        last = len(row) == columns and columns > 1
+        cells = [f"{name:<{width}}" for name in row[:-1]] + [row[-1] if last else f"{row[-1]:<{width}}"]
+        lines.append("".join(cells))
+    return lines

@@ -19,7 +19,6 @@ from hasim.tools.crm.levels import (
     options,
     ra,
     resource,
-    resource_attributes,
     site,
     trace,
     unsupported,
@@ -92,14 +91,7 @@ _BELOW_ROOT = (
     unsupported.SCRIPT,
     site.LEVEL,
 )
-_BELOW_CONFIGURE = (
-    assist.LEVEL,
-    cib.LEVEL,
-    cibstatus.LEVEL,
-    history.LEVEL,
-    ra.LEVEL,
-    unsupported.TEMPLATE,
-)
+_BELOW_CONFIGURE = (assist.LEVEL, cib.LEVEL, cibstatus.LEVEL, history.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
 ROOT.levels = {sublevel.name: sublevel for sublevel in _BELOW_ROOT}
 configure.LEVEL.levels = {sublevel.name: sublevel for sublevel in _BELOW_CONFIGURE}
 cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
@@ -126,6 +118,5 @@ __all__ = [
     "edit_commands",
     "history_transitions",
     "list_levels",
-    "resource_attributes",
     "trace",
 ]

@@ -24,13 +24,16 @@ from hasim.tools.status_format.bans_and_tickets import format_bans, format_ticke
 from hasim.tools.status_format.counts import format_node_count
 from hasim.tools.status_format.failures import format_failure, list_failures
 from hasim.tools.status_format.list_entry import ListEntry
-from hasim.tools.status_format.node_attributes import (
+from hasim.tools.status_format.nodes import (
     compute_expected_score,
+    format_feature_set,
+    format_node_name,
+    get_node_health,
+    has_mixed_versions,
     list_attribute_nodes,
     list_visible_attributes,
     parse_leading_int,
 )
-from hasim.tools.status_format.nodes import format_feature_set, format_node_name, get_node_health, has_mixed_versions
 from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
 from hasim.tools.status_format.resources import build_node_resource_entries, build_resource_entries
 
@@ -290,14 +293,12 @@ def _build_bans(report: StatusReport) -> list[HtmlElement]:
 
 
 _SECTIONS: tuple[Callable[[StatusReport], list[HtmlElement]], ...] = (
-    *(
-        _build_summary,
-        _build_nodes,
-        _build_resources,
-        _build_attributes,
-        _build_history,
-        _build_failures,
-        _build_tickets,
-        _build_bans,
-    ),
+    _build_summary,
+    _build_nodes,
+    _build_resources,
+    _build_attributes,
+    _build_history,
+    _build_failures,
+    _build_tickets,
+    _build_bans,
 )

@@ -12,10 +12,9 @@ from hasim.linux.programs.registry import program
 from hasim.pacemaker.scheduler.model import WorkingSet
 from hasim.tools.crm_mon.html_output import render_html, wrap_page
 from hasim.tools.crm_mon.legacy_text_output import render_legacy_text
-from hasim.tools.crm_mon.one_line_output import render_one_line
 from hasim.tools.crm_mon.options import TOOL, MonitorOptions, SectionError, parse_arguments
 from hasim.tools.crm_mon.status_report import StatusReport, format_pacemakerd_status, make_display_options
-from hasim.tools.crm_mon.text_output import render_text
+from hasim.tools.crm_mon.text_output import render_one_line, render_text
 from hasim.tools.crm_mon.xml_output import build_sections
 from hasim.tools.html_tree import make_element
 from hasim.tools.low_level.fencing_history import get_fencing_history
@@ -25,8 +24,6 @@ from hasim.tools.status_format.counts import count_resources
 from hasim.tools.version import build_version_element, format_version, get_pacemaker_version
 from hasim.tools.working_set import add_constraints, unpack_working_set
 from hasim.tools.xml_output import render_xml_result
-
-__all__ = ["TOOL", "crm_mon"]
 
 _EXIT_USAGE = 64
 _EXIT_NOT_CONNECTED = 102
@@ -98,17 +95,15 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str])
         context, full="fence-history" in screen.parsed, calendar=style.dialect.has_plain_lists
     )
     report = StatusReport(
-        *(
-            cluster,
-            screen,
-            style,
-            context.format_ctime,
-            context.format_iso_date,
-            context.now,
-            context.node,
-            state,
-            fencing,
-        ),
+        cluster,
+        screen,
+        style,
+        context.format_ctime,
+        context.format_iso_date,
+        context.now,
+        context.node,
+        state,
+        fencing,
         counts=counts,
         quiet="quiet" in screen.parsed,
         checked=checked,

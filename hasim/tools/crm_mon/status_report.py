@@ -12,13 +12,14 @@ from hasim.tools.low_level.fencing_history import FencingHistory
 from hasim.tools.status_format.counts import ResourceCounts
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.list_entry import ListEntry
-from hasim.tools.status_format.node_attributes import format_attributes, list_attribute_nodes
 from hasim.tools.status_format.nodes import (
     build_node_entries,
+    format_attributes,
     format_node_heading,
     format_node_line,
     format_node_name,
     has_mixed_versions,
+    list_attribute_nodes,
 )
 from hasim.tools.status_format.resources import build_node_resource_entries
 

@@ -1,8 +1,8 @@
-"""The text output of crm_mon in the form of Pacemaker 2.1 and later."""
+"""The text output of crm_mon in the form of Pacemaker 2.1 and later, and the line for monitoring systems (-s)."""
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.model import WorkingSet
+from hasim.pacemaker.scheduler.model import Node, WorkingSet
 from hasim.tools.crm_mon.fencing_history import build_failed_fencing, build_fencing_history
 from hasim.tools.crm_mon.status_report import (
     StatusReport,
@@ -16,7 +16,7 @@ from hasim.tools.crm_mon.status_report import (
     has_no_dc,
 )
 from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
-from hasim.tools.status_format.counts import format_node_count, format_resource_count
+from hasim.tools.status_format.counts import count_resources, format_node_count, format_resource_count
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.failures import format_failure, list_failures
 from hasim.tools.status_format.list_entry import render_entries
@@ -152,14 +152,48 @@ def _build_bans(report: StatusReport) -> list[str] | None:
 
 
 _SECTIONS = (
-    *(
-        _build_summary,
-        _build_nodes,
-        _build_resources,
-        _build_attributes,
-        _build_history,
-        _build_failures,
-        build_failed_fencing,
-    ),
-    *(_build_tickets, _build_bans, build_fencing_history),
+    _build_summary,
+    _build_nodes,
+    _build_resources,
+    _build_attributes,
+    _build_history,
+    _build_failures,
+    build_failed_fencing,
+    _build_tickets,
+    _build_bans,
+    build_fencing_history,
 )
+
+
+_STATES = ("online", "standby", "maintenance")
+
+
+def render_one_line(cluster: WorkingSet) -> tuple[str, bool]:
+    """Return the line, and whether it is a warning."""
+    offline = " ".join(f"offline node: {node.name}" for node in cluster.nodes if not node.online)
+    warnings = [] if any(node.is_dc for node in cluster.nodes) else ["No DC"]
+    warnings += [offline] if offline else []
+    if warnings:
+        return f"CLUSTER WARN: {', '.join(warnings)}", True
+    return f"CLUSTER OK: {', '.join(_format_nodes(cluster))}, {_format_resources(cluster)}", False
+
+
+def _format_nodes(cluster: WorkingSet) -> list[str]:
+    numbers = {state: sum(_get_state(node) == state for node in cluster.nodes) for state in _STATES}
+    parts = [f"{numbers['online']} node{_pluralize(numbers['online'])} online"]
+    return parts + [f"{n} {state} node{_pluralize(n)}" for state, n in numbers.items() if n and state != "online"]
+
+
+def _format_resources(cluster: WorkingSet) -> str:
+    instances = count_resources(cluster).instances
+    return f"{instances} resource instance{_pluralize(instances)} configured"
+
+
+def _get_state(node: Node) -> str:
+    if node.standby:
+        return "standby"
+    return "maintenance" if node.maintenance else "online"
+
+
+def _pluralize(number: int) -> str:
+    return "" if number == 1 else "s"

@@ -21,12 +21,12 @@ from hasim.tools.status_format.labels import (
     get_recorded_rc,
     get_recorded_task,
 )
-from hasim.tools.status_format.node_attributes import (
+from hasim.tools.status_format.nodes import (
     compute_expected_score,
+    has_mixed_versions,
     list_attribute_nodes,
     list_visible_attributes,
 )
-from hasim.tools.status_format.nodes import has_mixed_versions
 from hasim.tools.status_format.operation_history import (
     get_last_change,
     has_history,
@@ -259,15 +259,13 @@ def _build_bans(report: StatusReport) -> Element | None:
 
 
 _SECTIONS: tuple[Callable[[StatusReport], Element | None], ...] = (
-    *(
-        _build_summary,
-        _build_nodes,
-        _build_resources,
-        _build_attributes,
-        _build_history,
-        _build_failures,
-        _build_fencing,
-        _build_tickets,
-        _build_bans,
-    ),
+    _build_summary,
+    _build_nodes,
+    _build_resources,
+    _build_attributes,
+    _build_history,
+    _build_failures,
+    _build_fencing,
+    _build_tickets,
+    _build_bans,
 )

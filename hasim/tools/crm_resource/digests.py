@@ -12,8 +12,7 @@ from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Node, Primitive
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
-from hasim.tools.crm_resource.parameter_overrides import parse_overrides
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 from hasim.tools.hash_order import sort_in_hash_order
 
 _EFFECTIVE = ("monitor", "start", "promote", "migrate_from")

@@ -8,17 +8,17 @@ from dataclasses import replace
 from hasim.cib import Cib, Dialect
 from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.crm_resource.agents import (
-    list_agents,
-    list_alternatives,
-    list_providers,
-    list_standards,
-    show_metadata,
-)
 from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh
 from hasim.tools.crm_resource.constraints import show_constraints
 from hasim.tools.crm_resource.digests import show_digests
-from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, list_active_nodes
+from hasim.tools.crm_resource.invocation import (
+    COMMANDS_WITH_OPERANDS,
+    USAGE,
+    Invocation,
+    ToolError,
+    list_active_nodes,
+    reject_operands,
+)
 from hasim.tools.crm_resource.move import ban, clear, move
 from hasim.tools.crm_resource.parameter import (
     delete_parameter,
@@ -28,11 +28,21 @@ from hasim.tools.crm_resource.parameter import (
     set_parameter,
     set_property,
 )
-from hasim.tools.crm_resource.parameter_overrides import COMMANDS_WITH_OPERANDS, reject_operands
-from hasim.tools.crm_resource.query import list_operations, list_raw, list_resources, locate, query_xml, show_why
-from hasim.tools.crm_resource.restart import restart
+from hasim.tools.crm_resource.query import (
+    list_agents,
+    list_alternatives,
+    list_operations,
+    list_providers,
+    list_raw,
+    list_resources,
+    list_standards,
+    locate,
+    query_xml,
+    show_metadata,
+    show_why,
+)
+from hasim.tools.crm_resource.restart_and_wait import restart, wait_until_stable
 from hasim.tools.crm_resource.run_agent import CONFIGURATION, execute
-from hasim.tools.crm_resource.wait import wait_until_stable
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, ToolSpec, tool_program
 from hasim.tools.working_set import unpack_working_set

@@ -18,8 +18,7 @@ from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Primitive, Res
 from hasim.pacemaker.scheduler.operations import operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.unsupported import get_agent_path
-from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
-from hasim.tools.crm_resource.parameter_overrides import parse_overrides
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 from hasim.tools.crm_resource.query import list_locations
 from hasim.tools.crmsh.agents import list_agent_names
 from hasim.tools.exit_codes import describe_exit_status

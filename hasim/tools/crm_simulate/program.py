@@ -18,16 +18,21 @@ from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision, decide
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.summary_text import summary_lines
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import VersionPolicy
 from hasim.pacemaker.simulate.injection import UnknownNodeError, inject
 from hasim.pacemaker.simulate.transition import OperationSpec, simulate_transition
-from hasim.tools.crm_simulate.graph_dot import render_transition_dot
-from hasim.tools.crm_simulate.graph_xml import render_transition_xml
+from hasim.tools.crm_simulate.graph_output import render_transition_dot, render_transition_xml
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
-from hasim.tools.crm_simulate.scores import build_score_element, collect_score_rows, format_score_row
-from hasim.tools.crm_simulate.status_text import StatusSections, format_status
-from hasim.tools.crm_simulate.transition_text import format_steps, summary_lines
+from hasim.tools.crm_simulate.text_output import (
+    StatusSections,
+    build_score_element,
+    collect_score_rows,
+    format_score_row,
+    format_status,
+    format_steps,
+)
 from hasim.tools.crm_simulate.xml_output import (
     build_actions_element,
     build_modifications_element,

@@ -17,7 +17,7 @@ from hasim.pacemaker.simulate.transition import SimulatedAction
 from hasim.tools.crm_mon.options import MonitorOptions, Section
 from hasim.tools.crm_mon.status_report import StatusReport
 from hasim.tools.crm_mon.xml_output import build_sections
-from hasim.tools.crm_simulate.status_text import StatusSections
+from hasim.tools.crm_simulate.text_output import StatusSections
 from hasim.tools.options import ParsedArgs
 from hasim.tools.status_format import DisplayOptions
 from hasim.tools.status_format.labels import format_role

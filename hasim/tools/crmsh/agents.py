@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cache
 
 from hasim.cib import Element
-from hasim.pacemaker.agents import ResourceAgent as Simulated
+from hasim.pacemaker.agents import ResourceAgent
 from hasim.pacemaker.agents.all import list_agents
 from hasim.tools.crmsh.agent_data import AGENTS
 
@@ -108,7 +108,7 @@ def use_extra_agents(is_installed: Callable[[str], bool]) -> Iterator[None]:
         _added.reset(token)
 
 
-def _list_simulated_agents() -> dict[str, Simulated]:
+def _list_simulated_agents() -> dict[str, ResourceAgent]:
     """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
     agents = {
         name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
@@ -140,7 +140,7 @@ def get_agent(name: str) -> AgentMetadata | None:
     return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
 
 
-def _make_simulated_metadata(name: str, simulated: Simulated) -> AgentMetadata:
+def _make_simulated_metadata(name: str, simulated: ResourceAgent) -> AgentMetadata:
     parameters = {
         parameter: AgentParameter(parameter, parameter in simulated.required) for parameter in simulated.parameters
     }

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
 from hasim.cib.edits.elements import expand_increment
-from hasim.cib.edits.nvpairs import NvpairMatch, add_pair, delete_pair, find_pairs
+from hasim.cib.edits.nvpairs import NvpairMatch, add_pair, find_pairs
 
 _SET_TAGS = {"rsc_defaults": "meta_attributes", "op_defaults": "meta_attributes", "crm_config": "cluster_property_set"}
 _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets"}
@@ -82,12 +82,6 @@ class AttributeLocation:
         id = self.pair_id or f"{self.new_set_id}-{re.sub('[:#]', '.', name)}"
         pair = Element("nvpair", {"id": id, "name": name, "value": expand_increment(Element("nvpair"), "value", value)})
         return add_pair(cib, holder, self.set_tag, pair, set_id=self.new_set_id)
-
-    def delete_value(self, cib: Cib, name: str) -> Cib:
-        """Return the CIB without the values with this name."""
-        for match in self.find_pairs(cib, name):
-            cib = delete_pair(cib, match)
-        return cib
 
     @property
     def new_set_id(self) -> str:

@@ -73,7 +73,7 @@ NOUNS: dict[str, tuple[str, ...]] = {
     "config": ("settings.config",),
     "node": ("settings.node",),
     "quorum": ("cluster.quorum",),
-    "host": ("cluster.host",),
+    "host": ("cluster.pcsd",),
     "tag": ("settings.tag",),
     "pcsd": ("cluster.pcsd",),
     "acl": ("settings.acl",),

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_resource
+from hasim.tools.pcs.lookup import find_resource
 
 
 def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -> None:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from hasim.pacemaker.scheduler.model import Primitive, Resource, Role, WorkingSet
 from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.primitive import is_disabled
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,7 +22,7 @@ class ResourceCounts:
 def count_resources(cluster: WorkingSet) -> ResourceCounts:
     """Count resource instances, without inactive ones that were removed from the configuration."""
     counted = list(_iter_leaves(cluster))
-    return ResourceCounts(len(counted), sum(map(_is_disabled, counted)), sum(leaf.blocked for leaf in counted))
+    return ResourceCounts(len(counted), sum(map(is_disabled, counted)), sum(leaf.blocked for leaf in counted))
 
 
 def _iter_leaves(cluster: WorkingSet) -> Iterator[Resource]:
@@ -33,11 +34,6 @@ def _iter_leaves(cluster: WorkingSet) -> Iterator[Resource]:
                     yield part
             elif not part.children and not part.removed:
                 yield part
-
-
-def _is_disabled(leaf: Resource) -> bool:
-    role = Role.parse(leaf.meta.get("target-role", ""))
-    return role is Role.STOPPED or (role is Role.UNPROMOTED and leaf.top.promotable)
 
 
 def format_node_count(cluster: WorkingSet) -> str:

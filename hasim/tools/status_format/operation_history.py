@@ -9,8 +9,8 @@ from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
 from hasim.pacemaker.scheduler.history.sorting import compare_age, merge_sort
 from hasim.pacemaker.scheduler.model import Group, Node, Primitive, Resource, ResourceHistory, WorkingSet
+from hasim.tools.status_format.collectives import is_selected
 from hasim.tools.status_format.display_options import DisplayOptions
-from hasim.tools.status_format.groups_and_clones import is_selected
 from hasim.tools.status_format.labels import describe_agent_exit, get_recorded_rc, get_recorded_task
 from hasim.tools.status_format.list_entry import ListEntry
 from hasim.tools.status_format.nodes import format_node_heading

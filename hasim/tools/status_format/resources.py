@@ -5,11 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.pacemaker.scheduler.model import Node, Primitive, Resource, WorkingSet
-from hasim.tools.status_format.brief import build_brief_entries
+from hasim.tools.status_format.collectives import build_resource_entry, is_selected, list_active_nodes
 from hasim.tools.status_format.display_options import DisplayOptions
-from hasim.tools.status_format.groups_and_clones import build_resource_entry, is_selected, list_active_nodes
 from hasim.tools.status_format.list_entry import ListEntry
-from hasim.tools.status_format.primitive import format_primitive, get_css_class
+from hasim.tools.status_format.primitive import build_brief_entries, format_primitive, get_css_class
 
 
 def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:

@@ -12,15 +12,13 @@ from hasim.pacemaker.scheduler.model import (
     Primitive,
     Replica,
     Resource,
-    Role,
     WorkingSet,
 )
-from hasim.tools.status_format.bundle import list_replica_parts, list_visible_replicas
+from hasim.tools.status_format.collectives import is_selected, list_replica_parts, list_visible_replicas
 from hasim.tools.status_format.display_options import DisplayOptions
-from hasim.tools.status_format.groups_and_clones import is_selected
 from hasim.tools.status_format.labels import format_agent, format_role
 from hasim.tools.status_format.nodes import get_node_feature_set, get_node_health
-from hasim.tools.status_format.primitive import PENDING_STATES, get_displayed_role
+from hasim.tools.status_format.primitive import PENDING_STATES, get_displayed_role, is_disabled
 from hasim.tools.xml_output import format_boolean
 
 _HEALTH = {1: "green", 0: "yellow", -1: "red"}
@@ -85,13 +83,8 @@ def _build_group(group: Resource) -> dict[str, str]:
         "id": group.id,
         "number_resources": str(len(group.children)),
         "managed": format_boolean(group.managed),
-        "disabled": format_boolean(_is_disabled(group)),
+        "disabled": format_boolean(is_disabled(group)),
     }
-
-
-def _is_disabled(resource: Resource) -> bool:
-    role = Role.parse(resource.meta.get("target-role", ""))
-    return role is Role.STOPPED or (role is Role.UNPROMOTED and resource.top.promotable)
 
 
 def _build_clone(clone: Resource, style: DisplayOptions) -> dict[str, str]:
@@ -101,7 +94,7 @@ def _build_clone(clone: Resource, style: DisplayOptions) -> dict[str, str]:
         "multi_state": format_boolean(clone.promotable),
         "unique": format_boolean(clone.unique),
         "managed": format_boolean(clone.managed),
-        "disabled": format_boolean(_is_disabled(clone)),
+        "disabled": format_boolean(is_disabled(clone)),
         "failed": format_boolean(clone.failed),
         "failure_ignored": format_boolean(clone.failure_ignored),
         **({"target_role": target} if target else {}),

@@ -16,7 +16,7 @@ from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler import Decision, GraphAction, schedule
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.tools.crm_simulate.graph_xml import render_transition_xml
+from hasim.tools.crm_simulate.graph_output import render_transition_xml
 from tests.support import ROOT
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 from tests.support.scheduler_oracle import run_simulated

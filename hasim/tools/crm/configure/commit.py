@@ -22,13 +22,13 @@ _OLD_DEFAULT_TIMEOUT = "20s"
 """The timeout of an operation without one; crmsh in dialect 1.1 compares it with what the agent recommends."""
 
 
-def commit(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
+def commit_draft(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
     """Verify the changed objects and store the configuration. False if it was not stored; `force` ignores errors."""
     if not draft.has_changed:
         shell.console.info("apparently there is nothing to commit")
         shell.console.info("try changing something first")
         return True
-    sound = not draft.inventory.select("primitive") or verify(shell, draft, list(draft.changed))
+    sound = not draft.inventory.select("primitive") or verify_draft(shell, draft, list(draft.changed))
     if not sound:
         if not force and not shell.preferences.force:
             return False
@@ -39,7 +39,7 @@ def commit(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
 def commit_pending(shell: CrmShell) -> bool:
     """Commit the changes, if there are any, and drop the draft. False if a change could not be stored."""
     draft = shell.open_draft
-    succeeded = commit(shell, draft) if draft is not None and draft.has_changed else True
+    succeeded = commit_draft(shell, draft) if draft is not None and draft.has_changed else True
     shell.discard_draft()
     return succeeded
 
@@ -50,7 +50,7 @@ def _format_verify_line(line: str, indent: int) -> str:
     return f"{' ' * indent}{match[2]} ({match[1]}): {match[3]}" if match else line
 
 
-def verify(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
+def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
     """Print the result of crm_verify, and of crm's own checks of the objects `chosen`. False if there are errors."""
     lines, status = verify_configuration(
         Cib(build_partial_cib(draft, draft.inventory.items, ())), shell.context.dialect

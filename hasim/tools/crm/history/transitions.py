@@ -10,6 +10,7 @@ from hasim.cib import Cib, Unsupported
 from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile
+from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.history.events import LoggedTransition
 from hasim.tools.crm.history.level import LEVEL
 from hasim.tools.crm.history.report import (
@@ -22,7 +23,6 @@ from hasim.tools.crm.history.report import (
     read_scheduler_input,
 )
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crm.simulation_options import parse_simulation_options
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crmsh.schema import CibSchema
 from hasim.tools.shadow_cib import get_shadow_path

@@ -7,10 +7,9 @@ from collections.abc import Callable
 from hasim.cib import Cib, Element
 from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
-from hasim.tools.crm.attribute_commands import manage_attribute
+from hasim.tools.crm.arguments import get_node_id, is_known_node, manage_attribute, validate_names
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure.commit import store
-from hasim.tools.crm.name_validation import get_node_id, is_known_node, validate_names
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.formatter.clauses import FormatContext, format_nvpair
 from hasim.tools.crmsh.ids import make_id

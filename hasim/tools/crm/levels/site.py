@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.programs.registry import lookup
+from hasim.tools.crm.arguments import validate_names
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.name_validation import validate_names
 from hasim.tools.crm.shell import CrmShell
 
 LEVEL = CommandLevel("site", "tickets of a cluster of clusters")

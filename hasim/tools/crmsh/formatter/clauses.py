@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
 from hasim.cib import Element
-from hasim.tools.crmsh.parser.resource_sets import EMPTY_MARK
+from hasim.tools.crmsh.parser.constraints import EMPTY_MARK
 
 _BARE = re.compile(r"[\w.-]+")
 _TRUE = ("yes", "true", "on", "1")

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Element
-from hasim.tools.crmsh.parser import acl, alerts, cluster_settings, constraints, resources
+from hasim.tools.crmsh.parser import acl, cluster_settings, constraints, resources
 from hasim.tools.crmsh.parser.cursor import ParseContext, StatementSyntaxError, TokenCursor
 from hasim.tools.crmsh.parser.tokenizer import Token, tokenize
 
@@ -40,7 +40,7 @@ _STATEMENTS: dict[str, tuple[int, Callable[[TokenCursor], Element]]] = {
     "role": (2, acl.parse_role),
     "acl_target": (2, acl.parse_acl_target),
     "acl_group": (2, acl.parse_acl_group),
-    "alert": (2, alerts.parse_alert),
+    "alert": (2, cluster_settings.parse_alert),
     "xml": (1, cluster_settings.parse_raw_xml),
 }
 KEYWORDS = tuple(_STATEMENTS)

@@ -9,15 +9,17 @@ from hasim.pacemaker.corosync.conf import ConfSection
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,
+    PATH,
     format_conf,
     get_node_name,
     get_options,
     get_transport,
+    list_node_names,
     list_node_sections,
+    load_corosync_conf,
     remove_empty_sections,
     set_section_options,
 )
-from hasim.tools.pcs.cluster.corosync_reader import PATH, load_corosync_conf
 from hasim.tools.pcs.cluster.corosync_validation import KINDS, check_crypto, check_options
 from hasim.tools.pcs.cluster.lifecycle import require_stopped, run_on_node
 from hasim.tools.pcs.command_registry import command
@@ -225,9 +227,7 @@ def update(run: Invocation, words: list[str]) -> None:
     tree = read_conf(run)
     _check(run, tree, given)
     run.raise_if_failed()
-    require_stopped(
-        run, "cluster config update", [get_node_name(node_section) for node_section in list_node_sections(tree)]
-    )
+    require_stopped(run, "cluster config update", list_node_names(tree))
     changed = set_section_options(tree, "totem", given["totem"])
     for name in ("transport", "compression", "crypto"):
         prefix = _PREFIXES.get(name, "")
@@ -264,7 +264,7 @@ def push(run: Invocation, tree: ConfSection, *, stopped: bool = False, nodes: Se
     if named is not None:
         run.context.files.write(run.context.resolve_path(named), format_conf(tree))
         return
-    chosen = nodes if nodes is not None else [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    chosen = nodes if nodes is not None else list_node_names(tree)
     if stopped:
         _check_stopped(run, chosen)
     run.err("Sending updated corosync.conf to nodes...")

@@ -1,11 +1,14 @@
-"""Reads and changes the parsed form of Corosync's configuration file, and writes it in pcs's layout."""
+"""Reads Corosync's configuration file, changes its parsed form, and writes it in pcs's layout."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 
-from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.pacemaker.corosync.conf import ConfError, ConfSection, parse
+from hasim.tools.pcs.cib_edits import get_value
+from hasim.tools.pcs.errors import PcsError
+from hasim.tools.pcs.invocation import Invocation
 
 LINK_NAMES = {
     "linknumber": "linknumber",
@@ -55,13 +58,17 @@ def set_section_options(tree: ConfSection, name: str, options: Mapping[str, str]
     if not sections:
         return replace(tree, sections=(*tree.sections, set_options(ConfSection(name), options)))
     removals = dict.fromkeys(options, "")
-    changed = tuple(
-        set_options(subsection, options if subsection is sections[-1] else removals)
-        if subsection.name == name
-        else subsection
-        for subsection in tree.sections
-    )
-    return replace(tree, sections=changed)
+    return map_sections(tree, name, lambda part: set_options(part, options if part is sections[-1] else removals))
+
+
+def map_sections(parent: ConfSection, name: str, change: Callable[[ConfSection], ConfSection]) -> ConfSection:
+    """Return the section with `change` applied to its subsections of this name."""
+    return replace(parent, sections=tuple(change(part) if part.name == name else part for part in parent.sections))
+
+
+def remove_sections(parent: ConfSection, is_removed: Callable[[ConfSection], bool]) -> ConfSection:
+    """Return the section without the subsections that match the predicate."""
+    return replace(parent, sections=tuple(part for part in parent.sections if not is_removed(part)))
 
 
 def remove_empty_sections(tree: ConfSection) -> ConfSection:
@@ -98,6 +105,11 @@ def get_node_name(node: ConfSection) -> str:
     return node.keys.get("name", "")
 
 
+def list_node_names(tree: ConfSection) -> list[str]:
+    """Return the names in the `node` sections of the file."""
+    return [get_node_name(node) for node in list_node_sections(tree)]
+
+
 def list_used_links(tree: ConfSection) -> list[str]:
     """Return the numbers of the links for which nodes have an address, as text."""
     return [
@@ -114,10 +126,47 @@ def update_two_node(tree: ConfSection) -> ConfSection:
     device = any(section.all("device") for section in quorum)
     if len(list_node_sections(tree)) == 2 and not tie_breaker and not device:
         return set_section_options(tree, "quorum", {"two_node": "1"})
-    return replace(
-        tree,
-        sections=tuple(
-            set_options(subsection, {"two_node": ""}) if subsection.name == "quorum" else subsection
-            for subsection in tree.sections
-        ),
-    )
+    return map_sections(tree, "quorum", lambda section: set_options(section, {"two_node": ""}))
+
+
+PATH = "/etc/corosync/corosync.conf"
+
+
+def load_corosync_conf(run: Invocation) -> ConfSection | None:
+    """Parse this node's corosync.conf or the `--corosync_conf` file; return None if this node has none.
+
+    Raises PcsError if the named file does not exist, or if the file cannot be parsed.
+    """
+    path = run.context.resolve_path(run.options.get("--corosync_conf", PATH))
+    if run.on_file and "--corosync_conf" not in run.options:
+        return None
+    try:
+        return parse(run.context.files.read(path))
+    except OSError as error:
+        if "--corosync_conf" in run.options:
+            name = run.options["--corosync_conf"]
+            raise PcsError(f"Unable to read {name}: No such file or directory") from error
+        return None
+    except ConfError as error:
+        raise PcsError(f"Unable to parse corosync config: {error}") from error
+
+
+def list_corosync_nodes(run: Invocation) -> list[str]:
+    """Return the names of the nodes in the file, in its order; none if it cannot be read."""
+    try:
+        conf = load_corosync_conf(run)
+    except PcsError:
+        return []
+    if conf is None:
+        return []
+    return [
+        node_section.keys.get("name") or node_section.keys.get("ring0_addr", "")
+        for node_section in conf.first("nodelist").all("node")
+    ]
+
+
+def get_cluster_name(run: Invocation) -> str:
+    """Return the cluster's name in the file, or else in the cluster properties."""
+    conf = load_corosync_conf(run)
+    name = conf.first("totem").keys.get("cluster_name", "") if conf is not None else ""
+    return name or get_value(run.cib.crm_config, "cluster_property_set", "cluster-name")

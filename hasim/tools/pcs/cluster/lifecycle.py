@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from hasim.cib import Unsupported
-from hasim.tools.pcs.cluster.corosync_reader import PATH, list_corosync_nodes, load_corosync_conf
+from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, load_corosync_conf
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list

@@ -13,9 +13,12 @@ from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,
     get_node_name,
     get_transport,
+    list_node_names,
     list_node_sections,
     list_used_links,
+    map_sections,
     remove_empty_sections,
+    remove_sections,
     set_options,
 )
 from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings
@@ -56,7 +59,7 @@ def add(run: Invocation, words: list[str]) -> None:
     else:
         _check_new(run, tree, addresses, options, used)
     run.raise_if_failed()
-    require_stopped(run, "cluster link add", [get_node_name(node_section) for node_section in list_node_sections(tree)])
+    require_stopped(run, "cluster link add", list_node_names(tree))
     number = options.get("linknumber") or next(
         str(candidate) for candidate in range(_MAX_LINKS) if str(candidate) not in used
     )
@@ -69,7 +72,7 @@ def add(run: Invocation, words: list[str]) -> None:
 def _check_new(
     run: Invocation, tree: ConfSection, addresses: Mapping[str, str], options: Mapping[str, str], used: list[str]
 ) -> None:
-    names = {get_node_name(node_section) for node_section in list_node_sections(tree)}
+    names = set(list_node_names(tree))
     for name in sorted(names - set(addresses)):
         run.error(f"1 address must be specified for a node, 0 addresses specified for node '{name}'")
     _check_addresses(run, addresses, names, _list_addresses(list_node_sections(tree)))
@@ -113,19 +116,7 @@ def _update_nodes(tree: ConfSection, change: Mapping[str, Mapping[str, str]]) ->
     def changed(node: ConfSection) -> ConfSection:
         return set_options(node, change.get(get_node_name(node), {}))
 
-    lists = tuple(
-        replace(
-            subsection,
-            sections=tuple(
-                changed(node_section) if node_section.name == "node" else node_section
-                for node_section in subsection.sections
-            ),
-        )
-        if subsection.name == "nodelist"
-        else subsection
-        for subsection in tree.sections
-    )
-    return replace(tree, sections=lists)
+    return map_sections(tree, "nodelist", lambda nodelist: map_sections(nodelist, "node", changed))
 
 
 def _set_addresses(tree: ConfSection, number: str, addresses: Mapping[str, str]) -> ConfSection:
@@ -178,21 +169,10 @@ def remove(run: Invocation, words: list[str]) -> None:
             f"existing links: {format_quoted_list(used)}"
         )
     run.raise_if_failed()
-    require_stopped(
-        run, "cluster link remove", [get_node_name(node_section) for node_section in list_node_sections(tree)]
-    )
-    totems = tuple(
-        replace(
-            subsection,
-            sections=tuple(node_section for node_section in subsection.sections if not _is_link(node_section, removed)),
-        )
-        if subsection.name == "totem"
-        else subsection
-        for subsection in tree.sections
-    )
+    require_stopped(run, "cluster link remove", list_node_names(tree))
+    tree = map_sections(tree, "totem", lambda totem: remove_sections(totem, lambda link: _is_link(link, removed)))
     keys = {f"ring{number}_addr": "" for number in removed}
-    names = {get_node_name(node_section): keys for node_section in list_node_sections(tree)}
-    push(run, remove_empty_sections(_update_nodes(replace(tree, sections=totems), names)))
+    push(run, remove_empty_sections(_update_nodes(tree, dict.fromkeys(list_node_names(tree), keys))))
 
 
 def _is_link(section: ConfSection, numbers: set[str]) -> bool:
@@ -227,12 +207,7 @@ def update(run: Invocation, words: list[str]) -> None:
         else node_section
         for node_section in list_node_sections(tree)
     ]
-    _check_addresses(
-        run,
-        addresses,
-        {get_node_name(node_section) for node_section in list_node_sections(tree)},
-        _list_addresses(kept),
-    )
+    _check_addresses(run, addresses, set(list_node_names(tree)), _list_addresses(kept))
     run.raise_if_failed()
     changed = _set_addresses(tree, number, addresses)
     if options:

@@ -9,13 +9,16 @@ from hasim.cib import Unsupported
 from hasim.pacemaker.corosync.conf import ConfSection
 from hasim.tools.pcs.cluster.config import push, read_conf
 from hasim.tools.pcs.cluster.corosync_conf import (
+    PATH,
     get_node_name,
+    list_node_names,
     list_node_sections,
     list_used_links,
+    map_sections,
     remove_empty_sections,
+    remove_sections,
     update_two_node,
 )
-from hasim.tools.pcs.cluster.corosync_reader import PATH
 from hasim.tools.pcs.cluster.lifecycle import destroy_on, require_node, require_stopped, run_on_node, start_nodes
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -53,7 +56,7 @@ def add(run: Invocation, words: list[str]) -> None:
         addresses = [name]
     _check_new(run, tree, name, addresses)
     run.raise_if_failed()
-    all_nodes = [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    all_nodes = list_node_names(tree)
     require_stopped(run, "cluster node add", all_nodes)
     _prepare(run, name)
     changed = _add_node_section(tree, name, addresses)
@@ -127,7 +130,7 @@ def remove(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
-    all_nodes = [get_node_name(node_section) for node_section in list_node_sections(tree)]
+    all_nodes = list_node_names(tree)
     for name in sorted(set(words) - set(all_nodes)):
         run.error(f"Node '{name}' does not appear to exist in configuration")
     staying = [node_section for node_section in all_nodes if node_section not in words]
@@ -156,19 +159,10 @@ def _remove_from_cib_file(run: Invocation, node: str, names: list[str]) -> None:
 
 
 def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
-    def kept(subsection: ConfSection) -> ConfSection:
-        if subsection.name != "nodelist":
-            return subsection
-        return replace(
-            subsection,
-            sections=tuple(
-                node_section for node_section in subsection.sections if get_node_name(node_section) not in names
-            ),
-        )
+    def remove_nodes(nodelist: ConfSection) -> ConfSection:
+        return remove_sections(nodelist, lambda node: get_node_name(node) in names)
 
-    return update_two_node(
-        remove_empty_sections(replace(tree, sections=tuple(kept(subsection) for subsection in tree.sections)))
-    )
+    return update_two_node(remove_empty_sections(map_sections(tree, "nodelist", remove_nodes)))
 
 
 @command("cluster node clear", "<node>", options="--force")
@@ -178,7 +172,7 @@ def clear(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     name = words[0]
-    if name in {get_node_name(node_section) for node_section in list_node_sections(read_conf(run))}:
+    if name in list_node_names(read_conf(run)):
         run.error_unless_forced(
             f"node '{name}' seems to be still in the cluster; this command should be used only with nodes that have "
             "been removed from the cluster"

@@ -1,11 +1,14 @@
-"""`pcs pcsd`: the daemon through which the real pcs reaches other nodes; here it runs wherever ssh can connect."""
+"""`pcs pcsd` and `pcs host`: the daemon through which the real pcs reaches other nodes, and authentication with it.
+
+Here the daemon runs wherever ssh can connect, and authentication succeeds for every host that can be reached.
+"""
 
 from __future__ import annotations
 
-from hasim.tools.pcs.cluster.corosync_reader import list_corosync_nodes
-from hasim.tools.pcs.cluster.lifecycle import require_node
+from hasim.tools.pcs.cluster.corosync_conf import list_corosync_nodes
+from hasim.tools.pcs.cluster.lifecycle import require_node, run_on_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
-from hasim.tools.pcs.errors import PcsExit
+from hasim.tools.pcs.errors import PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.settings.status import check_pcsd
 
@@ -27,3 +30,24 @@ def show_status(run: Invocation, words: list[str]) -> None:
 command("status pcsd", "[<node>...]", options="--request-timeout")(show_status)
 register_unsupported("status booth|qdevice", "the state of booth, or of the host of a quorum device")
 register_unsupported("pcsd certkey|deauth|sync-certificates", "change what pcsd uses to know hosts and users")
+
+
+@command(
+    "host auth", "(<host> [addr=<address>])... [-u <user>] [-p <password>]", options="-u -p --token --request-timeout"
+)
+def auth(run: Invocation, words: list[str]) -> None:
+    """Make hosts known to pcs. User and password are not checked."""
+    require_node(run)
+    if not words:
+        raise PcsUsageError("No host specified")
+    hosts = [word for word in words if not word.startswith("addr=")]
+    for host in hosts:
+        code, _ = run_on_node(run, host, "true")
+        if code:
+            run.error(f"Unable to communicate with {host}")
+            continue
+        run.err(f"{host}: Authorized")
+    run.exit_if_failed()
+
+
+register_unsupported("host deauth", "forget hosts")

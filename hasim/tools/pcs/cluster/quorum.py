@@ -5,8 +5,12 @@ from __future__ import annotations
 from hasim.cib import Unsupported
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cluster.config import push, read_conf
-from hasim.tools.pcs.cluster.corosync_conf import remove_empty_sections, set_section_options, update_two_node
-from hasim.tools.pcs.cluster.corosync_reader import load_corosync_conf
+from hasim.tools.pcs.cluster.corosync_conf import (
+    load_corosync_conf,
+    remove_empty_sections,
+    set_section_options,
+    update_two_node,
+)
 from hasim.tools.pcs.cluster.corosync_validation import check_options, check_window
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines

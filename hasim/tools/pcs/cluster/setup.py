@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from hasim.cib import Unsupported
 from hasim.tools.pcs.arguments import parse_assignments
-from hasim.tools.pcs.cluster.corosync_reader import PATH
+from hasim.tools.pcs.cluster.corosync_conf import PATH
 from hasim.tools.pcs.cluster.lifecycle import destroy_on, run_on_node, start_nodes
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsUsageError

@@ -41,16 +41,9 @@ def show_config(run: Invocation, words: list[str]) -> None:
     """Show all constraints."""
     ids, cib = "--full" in run.options, run.cib
     lines = format_locations(cib, run.context.now, with_ids=ids, expired="--all" in run.options)
-    run.out(
-        "\n".join(
-            [
-                *lines,
-                *format_orders(cib, with_ids=ids),
-                *format_colocations(cib, with_ids=ids),
-                *format_tickets(cib, with_ids=ids),
-            ]
-        )
-    )
+    lines += format_orders(cib, with_ids=ids) + format_colocations(cib, with_ids=ids)
+    lines += format_tickets(cib, with_ids=ids)
+    run.out("\n".join(lines))
 
 
 register_deprecated("constraint list|show", "constraint config")

@@ -6,9 +6,8 @@ from hasim.cib import Cib, Element, Unsupported
 from hasim.tools.pcs.arguments import parse_resource_reference
 from hasim.tools.pcs.cib_edits import replace_child
 from hasim.tools.pcs.command_registry import command, register_deprecated
-from hasim.tools.pcs.constraint.config_text import format_locations
+from hasim.tools.pcs.constraint.config_text import format_canonical_rule, format_locations, format_rule_details
 from hasim.tools.pcs.constraint.rule_parser import build_rule_element
-from hasim.tools.pcs.constraint.rule_text import format_canonical_rule, format_rule_details
 from hasim.tools.pcs.constraint.validation import add_constraint, check_new_id, check_resource, check_score, is_score
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id

@@ -9,12 +9,18 @@ from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.constraint.config_text import format_set_constraint
 from hasim.tools.pcs.constraint.validation import add_constraint, check_score
-from hasim.tools.pcs.element_types import format_not_found
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_parent, find_parent_bundle, find_parent_clone
+from hasim.tools.pcs.lookup import (
+    RESOURCE_TAGS,
+    find_any_resource,
+    find_parent,
+    find_parent_bundle,
+    find_parent_clone,
+    format_not_found,
+)
 from hasim.tools.pcs.roles import get_schema_role, modernize_role
 
 _SET_OPTIONS = ("action", "require-all", "role", "sequential")

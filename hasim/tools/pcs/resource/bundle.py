@@ -9,13 +9,12 @@ from hasim.cib import Cib, Element
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cib_edits import make_nvset, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import format_not_found
+from hasim.tools.pcs.config_text import find_container
 from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_resource, list_members
-from hasim.tools.pcs.resource.bundle_text import find_container
+from hasim.tools.pcs.lookup import find_resource, format_not_found, list_members
 from hasim.tools.pcs.resource.bundle_validation import (
     check_container,
     check_container_change,
@@ -230,12 +229,8 @@ def update(run: Invocation, words: list[str]) -> None:
     ports, removed_ports = _parse_map_changes(groups.pop("port-map", []), "port-map")
     storage, removed_storage = _parse_map_changes(groups.pop("storage-map", []), "storage-map")
     wanted = _parse_options(groups)
-    wanted.ports, wanted.removed_ports, wanted.storage, wanted.removed_storage = (
-        ports,
-        removed_ports,
-        storage,
-        removed_storage,
-    )
+    wanted.ports, wanted.removed_ports = ports, removed_ports
+    wanted.storage, wanted.removed_storage = storage, removed_storage
     bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
     if wanted.container:
         check_container_change(run, bundle, wanted.container)

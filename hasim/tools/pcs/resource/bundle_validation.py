@@ -6,11 +6,11 @@ import re
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Element
+from hasim.tools.pcs.config_text import find_container
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value, format_missing_options
 from hasim.tools.pcs.ids import find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import list_members
-from hasim.tools.pcs.resource.bundle_text import find_container
 
 _CONTAINER = ("image", "masters", "network", "options", "promoted-max", "run-command", "replicas", "replicas-per-host")
 _NETWORK = ("control-port", "host-interface", "host-netmask", "ip-range-start")

@@ -5,11 +5,17 @@ from __future__ import annotations
 from hasim.cib import Cib, Element
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import describe_tag, find_defining_element
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import find_any_resource, find_parent, find_resource, list_members
+from hasim.tools.pcs.lookup import (
+    describe_tag,
+    find_any_resource,
+    find_defining_element,
+    find_parent,
+    find_resource,
+    list_members,
+)
 from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
 

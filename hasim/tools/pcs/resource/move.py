@@ -6,14 +6,14 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crm_resource.program import find_active_nodes
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import format_not_found
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_node, find_parent_clone
+from hasim.tools.pcs.lookup import find_any_resource, find_node, find_parent_clone, format_not_found
 from hasim.tools.pcs.resource.wait import find_running_nodes, wait_for
 from hasim.tools.pcs.simulation import simulate_transition
 

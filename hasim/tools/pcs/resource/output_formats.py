@@ -9,16 +9,18 @@ from dataclasses import dataclass
 
 from hasim.cib import Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.config_text import get_operation_pairs, get_pairs, indent_lines
-from hasim.tools.pcs.constraint.rule_text import unparse_rule
-from hasim.tools.pcs.lookup import list_members
-from hasim.tools.pcs.resource.bundle_text import (
+from hasim.tools.pcs.config_text import (
     find_container,
     get_container_pairs,
     get_network_pairs,
+    get_operation_pairs,
+    get_pairs,
     get_port_pairs,
     get_storage_pairs,
+    indent_lines,
 )
+from hasim.tools.pcs.constraint.config_text import unparse_rule
+from hasim.tools.pcs.lookup import list_members
 from hasim.tools.pcs.roles import modernize_role
 
 Json = dict[str, object]

@@ -7,10 +7,9 @@ from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import find_defining_element
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
-from hasim.tools.pcs.lookup import find_any_resource, find_parent, list_members
+from hasim.tools.pcs.lookup import find_any_resource, find_defining_element, find_parent, list_members
 
 _RANK = ("inner", "outer", "order", "order set")
 _TITLES = {"inner": "inner resource(s)", "outer": "outer resource", "order": "order", "order set": "order set"}

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Cib, Element
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.config_text import format_resource
+from hasim.tools.pcs.config_text import find_container, format_resource
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_parent
-from hasim.tools.pcs.resource.bundle_text import find_container
+from hasim.tools.pcs.lookup import find_parent
 from hasim.tools.pcs.resource.output_formats import ResourceSelection, format_commands, format_json
 
 _LABELS = {True: "stonith device", False: "resource"}

@@ -9,10 +9,10 @@ from hasim.cib.values import is_true
 from hasim.tools.pcs.cib_edits import get_value, replace_child
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.config_text import indent_lines
-from hasim.tools.pcs.element_types import format_not_found, has_other_type
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import format_not_found, has_other_type
 from hasim.tools.pcs.settings.property import change_properties
 
 _ROLE, _USER, _GROUP, _PERMISSION = "acl_role", "acl_target", "acl_group", "acl_permission"

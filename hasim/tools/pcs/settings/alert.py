@@ -7,11 +7,11 @@ from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cib_edits import find_element, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.config_text import indent_lines
-from hasim.tools.pcs.element_types import format_not_found
 from hasim.tools.pcs.error_messages import format_missing_options
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import format_not_found
 
 _SETS = (("instance_attributes", "Options"), ("meta_attributes", "Meta options"))
 _OPTIONS = " [options <name>=<value>...] [meta <name>=<value>...]"
@@ -40,13 +40,8 @@ def _format_alert(alert: Element) -> list[str]:
     recipients = alert.all("recipient")
     inside += ["Recipients:"] if recipients else []
     for recipient in recipients:
-        inside += indent_lines(
-            [
-                f"Recipient: {recipient.id} (value={recipient.get('value')})",
-                *indent_lines(_format_details(recipient), 1),
-            ],
-            1,
-        )
+        heading = f"Recipient: {recipient.id} (value={recipient.get('value')})"
+        inside += indent_lines([heading, *indent_lines(_format_details(recipient), 1)], 1)
     return [f"Alert: {alert.id} (path={alert.get('path')})", *indent_lines(inside, 1)]
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.tools.pcs.cluster.corosync_reader import get_cluster_name, load_corosync_conf
+from hasim.tools.pcs.cluster.corosync_conf import get_cluster_name, load_corosync_conf
 from hasim.tools.pcs.cluster.quorum import format_quorum
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines

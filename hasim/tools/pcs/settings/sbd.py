@@ -10,8 +10,13 @@ from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, rea
 from hasim.tools.live_access import require_node_context
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.cluster.config import push
-from hasim.tools.pcs.cluster.corosync_conf import remove_empty_sections, set_section_options, update_two_node
-from hasim.tools.pcs.cluster.corosync_reader import list_corosync_nodes, load_corosync_conf
+from hasim.tools.pcs.cluster.corosync_conf import (
+    list_corosync_nodes,
+    load_corosync_conf,
+    remove_empty_sections,
+    set_section_options,
+    update_two_node,
+)
 from hasim.tools.pcs.cluster.lifecycle import require_node, run_on_node
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_value

@@ -8,7 +8,7 @@ from hasim.cib.connection import NotConnectedError
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.model import Node
 from hasim.tools.pcs.cib_edits import get_value
-from hasim.tools.pcs.cluster.corosync_reader import get_cluster_name, list_corosync_nodes
+from hasim.tools.pcs.cluster.corosync_conf import get_cluster_name, list_corosync_nodes
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -193,15 +193,9 @@ def show_nodes(run: Invocation, words: list[str]) -> None:
     if kind in ("corosync", "both"):
         names = list_corosync_nodes(run)
         online = [name for name in names if name in _list_members(run)]
-        run.out(
-            "\n".join(
-                [
-                    "Corosync Nodes:",
-                    " ".join([" Online:", *sorted(online)]),
-                    " ".join([" Offline:", *sorted(set(names) - set(online))]),
-                ]
-            )
-        )
+        run.out("Corosync Nodes:")
+        run.out(" ".join([" Online:", *sorted(online)]))
+        run.out(" ".join([" Offline:", *sorted(set(names) - set(online))]))
         if kind == "corosync":
             return None
     return _show_pacemaker_nodes(run)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import group_by_keyword
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.config_text import indent_lines
-from hasim.tools.pcs.element_types import format_not_found
 from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource
+from hasim.tools.pcs.lookup import find_any_resource, format_not_found
 
 
 def _list_tags(cib: Cib) -> list[Element]:

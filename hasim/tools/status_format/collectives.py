@@ -1,16 +1,92 @@
-"""The entries of groups and clones."""
+"""The entries of collective resources: groups, clones and bundles."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Node, Primitive, Resource, Role
-from hasim.tools.status_format.brief import build_brief_entries
-from hasim.tools.status_format.bundle import build_bundle_entry, list_replica_parts
+from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Node, Primitive, Replica, Resource, Role
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.labels import describe_probe_result, format_role
 from hasim.tools.status_format.list_entry import ListEntry
-from hasim.tools.status_format.primitive import build_primitive_entry, find_failed_probe
+from hasim.tools.status_format.primitive import (
+    build_brief_entries,
+    build_primitive_entry,
+    find_failed_probe,
+    format_primitive,
+    get_css_class,
+    is_disabled,
+)
+
+
+def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
+    """Return the entry of a bundle with its replicas; None if no replica is shown.
+
+    Each replica is one line, or with details a line for each of its parts. Unless the bundle itself is `chosen`, only
+    chosen parts are shown.
+    """
+    if not list_visible_replicas(bundle, style):
+        return None
+    if (style.detail or not chosen) and not style.dialect.has_plain_lists:
+        return ListEntry(
+            _format_heading(bundle, style), tuple(_build_detailed_entries(bundle, style, chosen)), heading=True
+        )
+    below = tuple(_build_replica_entry(replica, style) for replica in list_visible_replicas(bundle, style))
+    return ListEntry(_format_heading(bundle, style), below, heading=True)
+
+
+def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Iterator[ListEntry]:
+    """Yield the parts of each replica; if there are several replicas, below a line with the number."""
+    for replica in list_visible_replicas(bundle, style):
+        shown = (
+            part
+            for part in list_replica_parts(replica)
+            if chosen or style.is_resource_visible(part.id, part.configured_id)
+        )
+        parts = tuple(build_primitive_entry(part, style) for part in shown)
+        if parts:
+            yield ListEntry(f"Replica[{replica.number}]" if len(bundle.replicas) > 1 else "", parts)
+
+
+def list_visible_replicas(bundle: Bundle, style: DisplayOptions) -> list[Replica]:
+    """Return the replicas whose container is inactive or on a node that is shown."""
+    if style.nodes is None:
+        return bundle.replicas
+    return [
+        replica
+        for replica in bundle.replicas
+        if not replica.container.is_active() or _is_on_visible_node(replica, style)
+    ]
+
+
+def _is_on_visible_node(replica: Replica, style: DisplayOptions) -> bool:
+    return any(style.is_node_visible(node.name) for node in replica.container.active_on)
+
+
+def list_replica_parts(replica: Replica) -> Iterator[Primitive]:
+    """Yield the resources of a replica in the order in which the tools list them."""
+    yield from (part for part in (replica.ip, replica.child, replica.container, replica.connection) if part is not None)
+
+
+def _format_heading(bundle: Bundle, style: DisplayOptions) -> str:
+    kind = f"{bundle.agent.capitalize()} container" if style.dialect.has_plain_lists else "Container bundle"
+    several = " set" if len(bundle.replicas) > 1 else ""
+    flags = " (unique)" if bundle.unique else ""
+    if bundle.maintenance and style.dialect.has_fuller_lists:
+        flags += " (maintenance)"
+    elif not bundle.managed:
+        flags += " (unmanaged)"
+    return f"{kind}{several}: {bundle.id} [{bundle.image}]{flags}"
+
+
+def _build_replica_entry(replica: Replica, style: DisplayOptions) -> ListEntry:
+    """Return the line for the resource in the container (or the container itself), with the container's node."""
+    shown = replica.child or replica.container
+    name = (replica.connection or replica.container).name
+    if replica.address:
+        name += f" ({replica.address})"
+    text = format_primitive(shown, style, name, replica.container.current_node, full=False)
+    return ListEntry(text, css=get_css_class(shown))
 
 
 def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:
@@ -45,13 +121,8 @@ def is_selected(resource: Resource, style: DisplayOptions) -> bool:
     return any(_is_named(part, style) for part in parts)
 
 
-def _is_disabled(resource: Resource) -> bool:
-    role = Role.parse(resource.meta.get("target-role", ""))
-    return role is Role.STOPPED or (role is Role.UNPROMOTED and resource.top.promotable)
-
-
 def _list_state_flags(resource: Resource, style: DisplayOptions) -> list[str]:
-    disabled = ["disabled"] if _is_disabled(resource) else []
+    disabled = ["disabled"] if is_disabled(resource) else []
     if style.dialect.has_fuller_lists:
         unmanaged = ["maintenance"] if resource.maintenance else [] if resource.managed else ["unmanaged"]
         return disabled + unmanaged
