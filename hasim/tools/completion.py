@@ -14,6 +14,7 @@ from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.interpreter import BUILTINS
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_node_cib
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.crm_mon.options import SECTIONS
@@ -21,7 +22,6 @@ from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, find_command, list_next_words
 from hasim.tools.pcs.help import format_main_usage, format_usage
-from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
 from hasim.tools.shell_runner import PATH
 from hasim.tools.tool_registry import get_tool

@@ -20,20 +20,11 @@ from hasim.tools.crm_mon.status_report import (
 )
 from hasim.tools.crm_mon.text_output import format_cluster_options, get_resource_title
 from hasim.tools.html_tree import HtmlElement, make_element, make_span, serialize_html
+from hasim.tools.status_format import nodes
 from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
 from hasim.tools.status_format.counts import format_node_count
 from hasim.tools.status_format.failures import format_failure, list_failures
 from hasim.tools.status_format.list_entry import ListEntry
-from hasim.tools.status_format.nodes import (
-    compute_expected_score,
-    format_feature_set,
-    format_node_name,
-    get_node_health,
-    has_mixed_versions,
-    list_attribute_nodes,
-    list_visible_attributes,
-    parse_leading_int,
-)
 from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
 from hasim.tools.status_format.resources import build_node_resource_entries, build_resource_entries
 
@@ -144,9 +135,9 @@ def _build_dc(report: StatusReport) -> list[HtmlElement]:
     if dc is None:
         return [make_span("NONE", "warning")]
     version = get_unique_value(report.cluster, "dc-version") or "unknown"
-    mixed = [make_span(" MIXED-VERSION", "warning")] if has_mixed_versions(report.cluster) else []
+    mixed = [make_span(" MIXED-VERSION", "warning")] if nodes.has_mixed_versions(report.cluster) else []
     quorum = make_span(" with") if report.cluster.quorate else make_span(" WITHOUT", "warning")
-    name = f"{format_node_name(dc, report.style)} (version {version}) -"
+    name = f"{nodes.format_node_name(dc, report.style)} (version {version}) -"
     return [make_span(name), *mixed, make_span(" partition"), quorum, make_span(" quorum")]
 
 
@@ -184,7 +175,7 @@ def _build_nodes(report: StatusReport) -> list[HtmlElement]:
 
 
 def _build_node(node: Node, report: StatusReport) -> HtmlElement:
-    name = f"{format_node_name(node, report.style)}:"
+    name = f"{nodes.format_node_name(node, report.style)}:"
     if not report.style.by_node:
         return make_element("li", make_span(name, "bold"), *_build_status(node, report))
     running = build_node_resource_entries(node, report.style)
@@ -209,10 +200,10 @@ def _build_status(node: Node, report: StatusReport) -> list[HtmlElement]:
         spans.append(make_span(f" (in standby{active})", "standby"))
     if node.maintenance:
         spans.append(make_span(" (in maintenance mode)", "maint"))
-    health = get_node_health(node, report.cluster)
+    health = nodes.get_node_health(node, report.cluster)
     if health <= 0:
         spans.append(make_span(" (health is RED)", "health_red") if health < 0 else make_span(_YELLOW, "health_yellow"))
-    feature_set = format_feature_set(node, report.style)
+    feature_set = nodes.format_feature_set(node, report.style)
     return [*spans, make_span(feature_set)] if feature_set else spans
 
 
@@ -231,11 +222,13 @@ def _build_attributes(report: StatusReport) -> list[HtmlElement]:
     if not report.screen.has_section("attributes"):
         return []
     sections = []
-    for node in list_attribute_nodes(report.cluster, report.style):
-        items = [_build_attribute(name, value, node) for name, value in list_visible_attributes(node, report.style)]
+    for node in nodes.list_attribute_nodes(report.cluster, report.style):
+        items = [
+            _build_attribute(name, value, node) for name, value in nodes.list_visible_attributes(node, report.style)
+        ]
         sections.append(
             make_element(
-                "li", make_element("h3", f"{format_node_name(node, report.style)}:"), make_element("ul", *items)
+                "li", make_element("h3", f"{nodes.format_node_name(node, report.style)}:"), make_element("ul", *items)
             )
         )
     return _build_optional_section("Node Attributes", sections)
@@ -243,7 +236,7 @@ def _build_attributes(report: StatusReport) -> list[HtmlElement]:
 
 def _build_attribute(name: str, value: str, node: Node) -> HtmlElement:
     """Build the item for a node attribute. As in the real tool, the connectivity note lacks its ``)``."""
-    text, expected, score = f"{name}: {value}", compute_expected_score(name, node), parse_leading_int(value)
+    text, expected, score = f"{name}: {value}", nodes.compute_expected_score(name, node), nodes.parse_leading_int(value)
     if expected is None or score >= max(expected, 1):
         return make_element("li", text if expected is None else make_span(text))
     remark = "(connectivity is lost)" if score <= 0 else f"(connectivity is degraded -- expected {expected}"

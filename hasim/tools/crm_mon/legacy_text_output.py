@@ -4,17 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from hasim.tools.crm_mon import status_report
 from hasim.tools.crm_mon.fencing_history import format_legacy_failed_fencing, format_legacy_fencing_history
-from hasim.tools.crm_mon.status_report import (
-    StatusReport,
-    build_attribute_tree,
-    build_node_tree,
-    format_dc,
-    format_last_change,
-    format_management_warning,
-    format_no_resources,
-    has_no_dc,
-)
 from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
 from hasim.tools.status_format.counts import format_node_count, format_resource_count
 from hasim.tools.status_format.failures import format_failure, list_failures
@@ -24,29 +15,29 @@ from hasim.tools.status_format.operation_history import build_migration_summary,
 from hasim.tools.status_format.resources import build_resource_entries
 
 
-def render_legacy_text(report: StatusReport) -> str:
+def render_legacy_text(report: status_report.StatusReport) -> str:
     """Render the status as text."""
     return "".join(line + "\n" for line in _iter_lines(report))
 
 
-def _iter_lines(report: StatusReport) -> Iterator[str]:
+def _iter_lines(report: status_report.StatusReport) -> Iterator[str]:
     shows = report.screen.has_section
     if shows("stack"):
         yield f"Stack: {report.cluster.options.values.get('cluster-infrastructure', 'unknown')}"
-    if shows("dc") or has_no_dc(report):
-        yield f"Current DC: {format_dc(report)}"
+    if shows("dc") or status_report.has_no_dc(report):
+        yield f"Current DC: {status_report.format_dc(report)}"
     if shows("times"):
         yield from _format_times(report)
     if shows("counts"):
         yield from ("", format_node_count(report.cluster), format_resource_count(report.counts, report.style))
     if shows("maint-mode"):
-        yield from format_management_warning(report.cluster)
+        yield from status_report.format_management_warning(report.cluster)
     if shows("nodes"):
         yield from ("", *_format_nodes(report))
     if shows("resources"):
         yield from _format_resources(report)
     if shows("attributes"):
-        yield from _format_tree("Node Attributes", build_attribute_tree(report), "    + ")
+        yield from _format_tree("Node Attributes", status_report.build_attribute_tree(report), "    + ")
     if shows("operations"):
         yield from _format_tree(
             "Operations", build_operation_entries(report.cluster, report.style, report.calendar), "   "
@@ -66,23 +57,23 @@ def _iter_lines(report: StatusReport) -> Iterator[str]:
     yield from format_legacy_fencing_history(report)
 
 
-def _format_times(report: StatusReport) -> list[str]:
-    updated, change = f"Last updated: {report.calendar(report.now)}", format_last_change(report.cluster)
+def _format_times(report: status_report.StatusReport) -> list[str]:
+    updated, change = f"Last updated: {report.calendar(report.now)}", status_report.format_last_change(report.cluster)
     known = any(report.cluster.cib.root.get(name) for name in ("update-user", "update-client", "update-origin"))
     return [updated, f"Last change: {change}"] if known else [f"{updated}\t\tLast change: {change}"]
 
 
-def _format_nodes(report: StatusReport) -> Iterator[str]:
+def _format_nodes(report: status_report.StatusReport) -> Iterator[str]:
     if not report.style.by_node:
         for entry in build_node_entries(report.cluster, report.style):
             yield entry.text
         return
-    for entry in build_node_tree(report):
+    for entry in status_report.build_node_tree(report):
         yield entry.text
         yield from (f"\t{below.text}" for below in entry.below)
 
 
-def _format_resources(report: StatusReport) -> list[str]:
+def _format_resources(report: status_report.StatusReport) -> list[str]:
     style = report.style
     if style.by_node and not style.inactive:
         return []
@@ -90,7 +81,7 @@ def _format_resources(report: StatusReport) -> list[str]:
     title = (
         "Inactive resources" if style.by_node else "Full list of resources" if style.inactive else "Active resources"
     )
-    return ["", f"{title}:", "", *lines] if lines else ["", format_no_resources(style), ""]
+    return ["", f"{title}:", "", *lines] if lines else ["", status_report.format_no_resources(style), ""]
 
 
 def _format_tree(title: str, entries: list[ListEntry], indent: str) -> Iterator[str]:
@@ -102,7 +93,7 @@ def _format_tree(title: str, entries: list[ListEntry], indent: str) -> Iterator[
             yield from (f"    + {operation.text}" for operation in below.below)
 
 
-def _format_failures(report: StatusReport) -> list[str]:
+def _format_failures(report: status_report.StatusReport) -> list[str]:
     failures = list_failures(report.cluster, report.style)
     lines = []
     for failure in failures:

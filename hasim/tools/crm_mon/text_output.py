@@ -3,18 +3,8 @@
 from __future__ import annotations
 
 from hasim.pacemaker.scheduler.model import Node, WorkingSet
+from hasim.tools.crm_mon import status_report
 from hasim.tools.crm_mon.fencing_history import build_failed_fencing, build_fencing_history
-from hasim.tools.crm_mon.status_report import (
-    StatusReport,
-    build_attribute_tree,
-    build_node_tree,
-    format_dc,
-    format_last_change,
-    format_management_warning,
-    format_no_resources,
-    get_unique_value,
-    has_no_dc,
-)
 from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
 from hasim.tools.status_format.counts import count_resources, format_node_count, format_resource_count
 from hasim.tools.status_format.display_options import DisplayOptions
@@ -24,7 +14,7 @@ from hasim.tools.status_format.operation_history import build_migration_summary,
 from hasim.tools.status_format.resources import build_resource_entries
 
 
-def render_text(report: StatusReport) -> str:
+def render_text(report: status_report.StatusReport) -> str:
     """Render the status as text."""
     sections = [section for make in _SECTIONS if (section := make(report)) is not None]
     return "\n".join("".join(line + "\n" for line in lines) for lines in sections)
@@ -38,14 +28,16 @@ def _build_items(texts: list[str]) -> list[str]:
     return [f"  * {text}" for text in texts]
 
 
-def _build_summary(report: StatusReport) -> list[str] | None:
+def _build_summary(report: status_report.StatusReport) -> list[str] | None:
     shows = report.screen.has_section
     texts = []
     if shows("stack"):
         launcher = f" ({report.launcher})" if report.launcher and report.style.dialect.has_fuller_lists else ""
-        texts.append(f"Stack: {get_unique_value(report.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}")
-    if shows("dc") or has_no_dc(report):
-        texts.append(f"Current DC: {format_dc(report)}")
+        texts.append(
+            f"Stack: {status_report.get_unique_value(report.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}"
+        )
+    if shows("dc") or status_report.has_no_dc(report):
+        texts.append(f"Current DC: {status_report.format_dc(report)}")
     if shows("times") and not report.quiet:
         texts += _format_times(report)
     if shows("counts"):
@@ -54,15 +46,15 @@ def _build_summary(report: StatusReport) -> list[str] | None:
     if shows("options"):
         lines += _build_items(format_cluster_options(report.cluster))
     if shows("maint-mode"):
-        lines += format_management_warning(report.cluster)
+        lines += status_report.format_management_warning(report.cluster)
     return _build_section("Cluster Summary", lines)
 
 
-def _format_times(report: StatusReport) -> list[str]:
+def _format_times(report: status_report.StatusReport) -> list[str]:
     updated = f"Last updated: {report.calendar(report.now)}"
     if report.style.dialect.has_fuller_lists and report.node:
         updated += f" on {report.node}"
-    return [updated, f"Last change:  {format_last_change(report.cluster)}"]
+    return [updated, f"Last change:  {status_report.format_last_change(report.cluster)}"]
 
 
 def format_cluster_options(cluster: WorkingSet) -> list[str]:
@@ -81,10 +73,10 @@ def format_cluster_options(cluster: WorkingSet) -> list[str]:
     return texts
 
 
-def _build_nodes(report: StatusReport) -> list[str] | None:
+def _build_nodes(report: status_report.StatusReport) -> list[str] | None:
     if not report.screen.has_section("nodes"):
         return None
-    lines = render_entries(build_node_tree(report), report.style.dialect)
+    lines = render_entries(status_report.build_node_tree(report), report.style.dialect)
     return (
         ["Node List:", *lines]
         if any(report.style.is_node_visible(node.name) for node in report.cluster.nodes)
@@ -99,21 +91,23 @@ def get_resource_title(style: DisplayOptions) -> str:
     return "Full List of Resources" if style.inactive else "Active Resources"
 
 
-def _build_resources(report: StatusReport) -> list[str] | None:
+def _build_resources(report: status_report.StatusReport) -> list[str] | None:
     style = report.style
     if not report.screen.has_section("resources") or (style.by_node and not style.inactive):
         return None
     lines = render_entries(build_resource_entries(report.cluster, style), style.dialect)
-    return _build_section(get_resource_title(style), lines or [f"  * {format_no_resources(style)}"])
+    return _build_section(get_resource_title(style), lines or [f"  * {status_report.format_no_resources(style)}"])
 
 
-def _build_attributes(report: StatusReport) -> list[str] | None:
+def _build_attributes(report: status_report.StatusReport) -> list[str] | None:
     if not report.screen.has_section("attributes"):
         return None
-    return _build_section("Node Attributes", render_entries(build_attribute_tree(report), report.style.dialect))
+    return _build_section(
+        "Node Attributes", render_entries(status_report.build_attribute_tree(report), report.style.dialect)
+    )
 
 
-def _build_history(report: StatusReport) -> list[str] | None:
+def _build_history(report: status_report.StatusReport) -> list[str] | None:
     dialect = report.style.dialect
     if report.screen.has_section("operations"):
         tree = build_operation_entries(report.cluster, report.style, report.calendar)
@@ -124,11 +118,11 @@ def _build_history(report: StatusReport) -> list[str] | None:
     return None
 
 
-def _build_history_section(title: str, report: StatusReport, lines: list[str]) -> list[str] | None:
+def _build_history_section(title: str, report: status_report.StatusReport, lines: list[str]) -> list[str] | None:
     return [f"{title}:", *lines] if has_history(report.cluster, report.style) else None
 
 
-def _build_failures(report: StatusReport) -> list[str] | None:
+def _build_failures(report: status_report.StatusReport) -> list[str] | None:
     if not report.screen.has_section("failures"):
         return None
     failures = list_failures(report.cluster, report.style)
@@ -136,13 +130,13 @@ def _build_failures(report: StatusReport) -> list[str] | None:
     return _build_section("Failed Resource Actions", _build_items(texts))
 
 
-def _build_tickets(report: StatusReport) -> list[str] | None:
+def _build_tickets(report: status_report.StatusReport) -> list[str] | None:
     if not report.screen.has_section("tickets"):
         return None
     return _build_section("Tickets", _build_items(format_tickets(report.cluster, report.calendar, report.style)))
 
 
-def _build_bans(report: StatusReport) -> list[str] | None:
+def _build_bans(report: status_report.StatusReport) -> list[str] | None:
     if not report.screen.has_section("bans"):
         return None
     return _build_section(

@@ -8,6 +8,7 @@ from dataclasses import replace
 from hasim.cib import Cib, Dialect
 from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
+from hasim.tools.crm_resource import query
 from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh
 from hasim.tools.crm_resource.constraints import show_constraints
 from hasim.tools.crm_resource.digests import show_digests
@@ -28,19 +29,6 @@ from hasim.tools.crm_resource.parameter import (
     set_parameter,
     set_property,
 )
-from hasim.tools.crm_resource.query import (
-    list_agents,
-    list_alternatives,
-    list_operations,
-    list_providers,
-    list_raw,
-    list_resources,
-    list_standards,
-    locate,
-    query_xml,
-    show_metadata,
-    show_why,
-)
 from hasim.tools.crm_resource.restart_and_wait import restart, wait_until_stable
 from hasim.tools.crm_resource.run_agent import CONFIGURATION, execute
 from hasim.tools.options import Option, OptionArity, ParsedArgs
@@ -49,28 +37,34 @@ from hasim.tools.working_set import unpack_working_set
 
 _VALUE, _MAYBE = OptionArity.VALUE, OptionArity.MAYBE
 COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
-    (Option("list-standards", "", "list-standards", help="list the standards of agents"), list_standards),
-    (Option("list-ocf-providers", "", "list-ocf-providers", help="list the providers of OCF agents"), list_providers),
-    (Option("list-agents", "", "list-agents", _VALUE, help="list the agents of a standard[:provider]"), list_agents),
+    (Option("list-standards", "", "list-standards", help="list the standards of agents"), query.list_standards),
+    (
+        Option("list-ocf-providers", "", "list-ocf-providers", help="list the providers of OCF agents"),
+        query.list_providers,
+    ),
+    (
+        Option("list-agents", "", "list-agents", _VALUE, help="list the agents of a standard[:provider]"),
+        query.list_agents,
+    ),
     (
         Option("list-ocf-alternatives", "", "list-ocf-alternatives", _VALUE, help="list who provides an OCF agent"),
-        list_alternatives,
+        query.list_alternatives,
     ),
-    (Option("list", "L", "list", help="list resources and their states"), list_resources),
-    (Option("list-raw", "l", "list-raw", help="list the ids of all instances"), list_raw),
-    (Option("list-operations", "O", "list-operations", help="list current operations"), list_operations),
-    (Option("list-all-operations", "o", "list-all-operations", help="list all operations"), list_operations),
+    (Option("list", "L", "list", help="list resources and their states"), query.list_resources),
+    (Option("list-raw", "l", "list-raw", help="list the ids of all instances"), query.list_raw),
+    (Option("list-operations", "O", "list-operations", help="list current operations"), query.list_operations),
+    (Option("list-all-operations", "o", "list-all-operations", help="list all operations"), query.list_operations),
     (
         Option("query-xml", "q", "query-xml", help="show a resource's configuration"),
-        lambda run: query_xml(run, raw=False),
+        lambda run: query.query_xml(run, raw=False),
     ),
     (
         Option("query-xml-raw", "w", "query-xml-raw", help="the same, before templates are filled in"),
-        lambda run: query_xml(run, raw=True),
+        lambda run: query.query_xml(run, raw=True),
     ),
     (Option("get-parameter", "g", "get-parameter", _VALUE, help="show a parameter's value"), get_parameter),
     (Option("get-property", "G", "get-property", _VALUE, help="show a property of the element"), get_property),
-    (Option("locate", "W", "locate", help="show where a resource is active"), locate),
+    (Option("locate", "W", "locate", help="show where a resource is active"), query.locate),
     (
         Option("constraints", "a", "constraints", help="show locations and colocations of a resource"),
         lambda run: show_constraints(run, recursive="recursive" in run.parsed),
@@ -79,7 +73,7 @@ COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
         Option("stack", "A", "stack", help="the same, along all colocations"),
         lambda run: show_constraints(run, recursive=True),
     ),
-    (Option("why", "Y", "why", help="say whether and why a resource is stopped"), show_why),
+    (Option("why", "Y", "why", help="say whether and why a resource is stopped"), query.show_why),
     (Option("cleanup", "C", "cleanup", help="forget failures"), cleanup),
     (Option("refresh", "R", "refresh", help="forget the history, look anew", old=("reprobe",)), refresh),
     (Option("set-parameter", "p", "set-parameter", _VALUE, help="set a parameter (with -v)"), set_parameter),
@@ -119,7 +113,7 @@ COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
             _VALUE,
             help="tells of a missing agent; what agents say themselves is refused",
         ),
-        show_metadata,
+        query.show_metadata,
     ),
 )
 """Every command option with the function that carries it out."""

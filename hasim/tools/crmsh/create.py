@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from hasim.cib import Element, write_xml_line
-from hasim.tools.crmsh import references
+from hasim.tools.crmsh import object_kinds, references
 from hasim.tools.crmsh.agents import get_agent, get_agent_name
 from hasim.tools.crmsh.delete import remove
 from hasim.tools.crmsh.draft_cib import DraftCib
@@ -16,16 +16,6 @@ from hasim.tools.crmsh.formatter.statements import format_statement
 from hasim.tools.crmsh.ids import assign_ids, is_same_element, make_id
 from hasim.tools.crmsh.normalize import normalize_element
 from hasim.tools.crmsh.object_index import CibObject
-from hasim.tools.crmsh.object_kinds import (
-    BY_TAG,
-    COMMENT_TAG,
-    CONTAINER_TAGS,
-    DEFAULTS_TAGS,
-    SET_KEYWORDS,
-    SET_TAGS,
-    ObjectKind,
-    list_child_resources,
-)
 from hasim.tools.crmsh.parser.cursor import StatementSyntaxError
 from hasim.tools.crmsh.parser.statement import parse_line, parse_words
 from hasim.tools.crmsh.parser.tokenizer import QuoteError, Token
@@ -47,14 +37,14 @@ def create_element(draft: DraftCib, element: Element) -> bool:
     """Apply a parsed statement to the draft. Returns False if it failed."""
     if element.tag == "op":
         return _add_operation(draft, element)
-    kind = BY_TAG[element.tag]
+    kind = object_kinds.BY_TAG[element.tag]
     named = ensure_id(draft, element)
     if named is None:
         return False
-    if element.tag in DEFAULTS_TAGS:
+    if element.tag in object_kinds.DEFAULTS_TAGS:
         named = named.children[0]
     finished = complete_element(draft, named, None)
-    if kind.keyword in SET_KEYWORDS:
+    if kind.keyword in object_kinds.SET_KEYWORDS:
         return _set_values(draft, kind, finished)
     id_ = get_object_id(finished)
     if kind.keyword == "node":
@@ -81,7 +71,7 @@ def _check_references(draft: DraftCib, constraint: Element) -> bool:
 
 def get_object_id(element: Element) -> str:
     """Return the id of a parsed object, or a node's name; empty if it has none."""
-    if element.tag in DEFAULTS_TAGS:
+    if element.tag in object_kinds.DEFAULTS_TAGS:
         element = element.children[0]
     if element.tag == "fencing-topology":
         return "fencing_topology"
@@ -90,11 +80,11 @@ def get_object_id(element: Element) -> str:
 
 def ensure_id(draft: DraftCib, element: Element) -> Element | None:
     """Give the element its kind's default id if it has none. For an invalid id, add an error and return None."""
-    kind = BY_TAG[element.tag]
+    kind = object_kinds.BY_TAG[element.tag]
     id_ = get_object_id(element)
     if not id_ and kind.default_id is not None:
         id_ = kind.default_id
-        if element.tag in DEFAULTS_TAGS:
+        if element.tag in object_kinds.DEFAULTS_TAGS:
             element = element.with_children([element.children[0].with_attributes({"id": id_})])
         else:
             element = element.with_attributes({"id": id_})
@@ -120,7 +110,7 @@ def _report_missing(draft: DraftCib, missing: list[str], owner: str) -> None:
         draft.messages.error(f"{owner} refers to missing object {id_}")
 
 
-def add(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> bool:
+def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Element) -> bool:
     """Add an object; a container takes over its members and their constraints. Return False on failure."""
     present = draft.inventory.find(id_)
     if present is not None and [kind.keyword, present.kind.keyword].count("node") != 1:
@@ -142,10 +132,10 @@ def add(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> bool:
     return True
 
 
-def _reparse(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> None:
+def _reparse(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Element) -> None:
     """Parse the statement of a new object once more, as crm does; this repeats messages about its faults."""
     bare = normalize_element(element)
-    bare = bare.with_children([child for child in bare.children if child.tag != COMMENT_TAG])
+    bare = bare.with_children([child for child in bare.children if child.tag != object_kinds.COMMENT_TAG])
     text = format_statement(kind, id_, bare, FormatContext(node_count=len(draft.inventory.node_names)), broken=False)
     context = draft.make_parse_context()
     try:
@@ -156,9 +146,9 @@ def _reparse(draft: DraftCib, kind: ObjectKind, id_: str, element: Element) -> N
 
 
 def _check_members_unused(draft: DraftCib, element: Element, id_: str, label: str) -> bool:
-    if element.tag not in CONTAINER_TAGS:
+    if element.tag not in object_kinds.CONTAINER_TAGS:
         return True
-    for child in list_child_resources(element):
+    for child in object_kinds.list_child_resources(element):
         item = draft.inventory.find_resource(child.id)
         if item is not None and item.parent is not None and item.parent.id != id_:
             draft.messages.error(f"Cannot create {label}: Child {item} already in {item.parent}")
@@ -167,17 +157,17 @@ def _check_members_unused(draft: DraftCib, element: Element, id_: str, label: st
 
 
 def _detach_members(draft: DraftCib, element: Element) -> None:
-    if element.tag in CONTAINER_TAGS:
-        for child in list_child_resources(element):
+    if element.tag in object_kinds.CONTAINER_TAGS:
+        for child in object_kinds.list_child_resources(element):
             item = draft.inventory.find_resource(child.id)
             if item is not None:
                 draft.detach(item)
 
 
 def _redirect_constraints(draft: DraftCib, element: Element, id_: str) -> None:
-    if element.tag not in CONTAINER_TAGS:
+    if element.tag not in object_kinds.CONTAINER_TAGS:
         return
-    for child in list_child_resources(element):
+    for child in object_kinds.list_child_resources(element):
         for name in [item.id for item in draft.find_constraints(child.id)]:
             constraint = draft.inventory.find_resource(name)
             if constraint is not None:
@@ -190,12 +180,12 @@ def _redirect_constraints(draft: DraftCib, element: Element, id_: str) -> None:
 def update(draft: DraftCib, item: CibObject, element: Element) -> bool:
     """Replace an object by `element`; members that a container loses are put at the end of the resources."""
     label = str(item)
-    before, after = draft.list_members(item), [child.id for child in list_child_resources(element)]
-    if element.tag in CONTAINER_TAGS and after:
+    before, after = draft.list_members(item), [child.id for child in object_kinds.list_child_resources(element)]
+    if element.tag in object_kinds.CONTAINER_TAGS and after:
         if not _check_members_unused(draft, element, item.id, label):
             return False
         lost = [member for member in draft.inventory.list_children(item) if member.id in set(before) - set(after)]
-        for child in list_child_resources(element):
+        for child in object_kinds.list_child_resources(element):
             existing = draft.inventory.find_resource(child.id)
             if existing is not None and existing.parent is None:
                 draft.detach(existing)
@@ -244,7 +234,7 @@ def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
     return element.with_children(children)
 
 
-def _set_values(draft: DraftCib, kind: ObjectKind, element: Element) -> bool:
+def _set_values(draft: DraftCib, kind: object_kinds.ObjectKind, element: Element) -> bool:
     """Add values to a set of properties or defaults, which is created if it does not exist."""
     item = draft.inventory.find(element.id)
     if item is None:
@@ -266,7 +256,7 @@ def _add_values(draft: DraftCib, old: Element, new: Element) -> Element:
                 children.append(incoming.with_attributes({"id": fresh}))
             else:
                 children[position] = children[position].with_attributes({"value": incoming.get("value")})
-        elif position is not None and incoming.tag not in (COMMENT_TAG, "nvpair"):
+        elif position is not None and incoming.tag not in (object_kinds.COMMENT_TAG, "nvpair"):
             children[position] = incoming
         elif position is None or incoming.tag == "nvpair":
             children.append(incoming)
@@ -274,8 +264,8 @@ def _add_values(draft: DraftCib, old: Element, new: Element) -> Element:
 
 
 def _is_replacement(new: Element, old: Element) -> bool:
-    if new.tag == COMMENT_TAG:
-        return old.tag == COMMENT_TAG and old.text == new.text
+    if new.tag == object_kinds.COMMENT_TAG:
+        return old.tag == object_kinds.COMMENT_TAG and old.text == new.text
     if new.tag == "nvpair":
         return old.tag == "nvpair" and old.get("name") == new.get("name")
     return bool(new.id) and old.id == new.id
@@ -289,8 +279,8 @@ def merge_elements(old: Element, new: Element) -> Element:
             (index for index, child in enumerate(children) if is_same_element(incoming, child, with_id=False)), None
         )
         if position is None:
-            children += [incoming] if incoming.tag in (*SET_TAGS, "operations") else []
-        elif incoming.tag in SET_TAGS:
+            children += [incoming] if incoming.tag in (*object_kinds.SET_TAGS, "operations") else []
+        elif incoming.tag in object_kinds.SET_TAGS:
             children[position] = merge_pairs(children[position], incoming, "nvpair")
         elif incoming.tag == "operations":
             children[position] = merge_pairs(children[position], incoming, "op")

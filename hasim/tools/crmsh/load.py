@@ -5,15 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import CibError, Element, parse_xml
-from hasim.tools.crmsh.create import (
-    add,
-    complete_element,
-    create_element,
-    ensure_id,
-    get_object_id,
-    merge_pairs,
-    update,
-)
+from hasim.tools.crmsh import create
 from hasim.tools.crmsh.delete import delete, erase
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.normalize import is_equivalent, normalize_element, normalize_for_storage
@@ -68,7 +60,8 @@ def load_statements(draft: DraftCib, text: str) -> bool:
 def _is_repeated_set(element: Element, earlier: list[Element]) -> bool:
     is_set = BY_TAG[element.tag].keyword in SET_KEYWORDS
     return is_set and any(
-        previous.tag == element.tag and get_object_id(previous) == get_object_id(element) for previous in earlier
+        previous.tag == element.tag and create.get_object_id(previous) == create.get_object_id(element)
+        for previous in earlier
     )
 
 
@@ -115,7 +108,7 @@ def _attach_comments(element: Element, comments: list[Element]) -> Element:
 
 def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool:
     """Return whether the last object's id is valid and unique, after giving it the default id if it has none."""
-    named = ensure_id(draft, elements[-1])
+    named = create.ensure_id(draft, elements[-1])
     if named is None:
         return False
     elements[-1] = named
@@ -123,10 +116,10 @@ def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool
         return True
     is_node = named.tag == "node"
     if any(
-        get_object_id(previous) == get_object_id(named) and (previous.tag == "node") == is_node
+        create.get_object_id(previous) == create.get_object_id(named) and (previous.tag == "node") == is_node
         for previous in elements[:-1]
     ):
-        draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {get_object_id(named)}")
+        draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {create.get_object_id(named)}")
         return False
     return True
 
@@ -140,7 +133,7 @@ def _read_xml(draft: DraftCib, text: str) -> list[Element] | None:
         return None
     elements: list[Element] = []
     for incoming in _list_top_objects(normalize_for_storage(root)):
-        named = ensure_id(draft, incoming)
+        named = create.ensure_id(draft, incoming)
         if named is None:
             return None
         elements.append(named)
@@ -192,7 +185,7 @@ def _apply_kind(
     only: bool,
     xml: bool,
 ) -> bool:
-    names = [get_object_id(incoming) for incoming in elements]
+    names = [create.get_object_id(incoming) for incoming in elements]
     inner = (
         {descendant.id for element in elements for descendant in element.walk() if descendant.tag in CHILD_TAGS}
         if xml
@@ -214,12 +207,14 @@ def _apply_kind(
     if not (delete(draft, first) and delete(draft, containers)):
         return False
     present = {item.id for item in draft.inventory.items if item.is_node == is_node}
-    fresh = [incoming for incoming in elements if get_object_id(incoming) not in present]
+    fresh = [incoming for incoming in elements if create.get_object_id(incoming) not in present]
     for incoming in sorted(fresh, key=lambda element: BY_TAG[element.tag].rank):
-        if not (_create_xml(draft, incoming) if xml else create_element(draft, incoming)):
+        if not (_create_xml(draft, incoming) if xml else create.create_element(draft, incoming)):
             return False
     for incoming in elements:
-        if get_object_id(incoming) in present and not _update(draft, incoming, is_node=is_node, merge=merge, xml=xml):
+        if create.get_object_id(incoming) in present and not _update(
+            draft, incoming, is_node=is_node, merge=merge, xml=xml
+        ):
             return False
     rest = [item.id for item in to_delete if item.id not in (*first, *containers)]
     if not delete(draft, list(reversed(rest))):
@@ -237,26 +232,26 @@ def _create_xml(draft: DraftCib, element: Element) -> bool:
         for child in element.all(*CHILD_TAGS):
             if draft.inventory.find_resource(child.id) is None and not _create_xml(draft, child):
                 return False
-    return add(draft, kind, get_object_id(element), element)
+    return create.add(draft, kind, create.get_object_id(element), element)
 
 
 def _update(draft: DraftCib, element: Element, *, is_node: bool, merge: bool, xml: bool) -> bool:
-    name = get_object_id(element)
+    name = create.get_object_id(element)
     item = draft.inventory.find_node(name) if is_node else draft.inventory.find_resource(name)
     if item is None:
         return False
     kind = BY_TAG[element.tag]
     if element.tag in DEFAULTS_TAGS:
         element = element.children[0]
-    finished = element if xml else complete_element(draft, element, item.element)
+    finished = element if xml else create.complete_element(draft, element, item.element)
     if merge and kind.keyword in SET_KEYWORDS and not xml:
-        changed = merge_pairs(item.element, finished, "nvpair")
+        changed = create.merge_pairs(item.element, finished, "nvpair")
         if changed != item.element:
             draft.replace(item, changed)
         return True
     if is_equivalent(normalize_element(item.element), normalize_element(finished)):
         return True
-    return update(draft, item, finished)
+    return create.update(draft, item, finished)
 
 
 def _validate_new(draft: DraftCib, name: str, *, is_node: bool) -> bool:

@@ -5,26 +5,18 @@ from __future__ import annotations
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.edits.nvpairs import find_pairs
 from hasim.tools.crm_resource.program import find_active_nodes
-from hasim.tools.equivalents.changes import (
-    ConstraintClearing,
-    ContainerCreation,
-    ContainerRemoval,
-    ObjectCreation,
-    ObjectDeletion,
-    ObjectReplacement,
-    OperationChange,
-    SectionReplacement,
-    ValueChange,
-    ValueKind,
-)
+from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 
-_SCOPES = {ValueKind.RSC_DEFAULT: ["--type", "rsc_defaults"], ValueKind.OP_DEFAULT: ["--type", "op_defaults"]}
+_SCOPES = {
+    changes.ValueKind.RSC_DEFAULT: ["--type", "rsc_defaults"],
+    changes.ValueKind.OP_DEFAULT: ["--type", "op_defaults"],
+}
 _FLAGS = {
-    ValueKind.META: ["--meta"],
-    ValueKind.UTILIZATION: ["--utilization"],
-    ValueKind.NODE_UTILIZATION: ["--utilization"],
+    changes.ValueKind.META: ["--meta"],
+    changes.ValueKind.UTILIZATION: ["--utilization"],
+    changes.ValueKind.NODE_UTILIZATION: ["--utilization"],
 }
 
 
@@ -33,7 +25,7 @@ def get_node_name(cib: Cib, id: str) -> str:
     return next((node.get("uname") or id for node in cib.nodes.all("node") if node.id == id), id)
 
 
-def match_move_or_ban(cib: Cib, change: ObjectCreation) -> tuple[str, str, str] | None:
+def match_move_or_ban(cib: Cib, change: changes.ObjectCreation) -> tuple[str, str, str] | None:
     """Return ("move" or "ban", resource, node) if `crm_resource` would write exactly this constraint, else None."""
     element = change.element
     resource, node = element.get("rsc") or "", element.get("node") or ""
@@ -49,14 +41,14 @@ def match_move_or_ban(cib: Cib, change: ObjectCreation) -> tuple[str, str, str] 
 class LowLevelGenerator(CommandGenerator):
     """Turns changes into commands of the low-level tools."""
 
-    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
+    def _change_value(self, change: changes.ValueChange) -> list[ShellCommand]:
         return [
             self._set_resource_value(change) if change.kind.section == "resources" else self._set_other_value(change)
         ]
 
-    def _set_other_value(self, change: ValueChange) -> ShellCommand:
+    def _set_other_value(self, change: changes.ValueChange) -> ShellCommand:
         if (
-            change.kind is ValueKind.NODE_ATTRIBUTE
+            change.kind is changes.ValueKind.NODE_ATTRIBUTE
             and change.name == "standby"
             and not self.get_set_name_option(change)
         ):
@@ -68,18 +60,18 @@ class LowLevelGenerator(CommandGenerator):
         words += ["--delete"] if change.new is None else ["--update", change.new]
         return make_command(*words, *self.get_set_name_option(change))
 
-    def get_set_name_option(self, change: ValueChange) -> list[str]:
+    def get_set_name_option(self, change: changes.ValueChange) -> list[str]:
         """Return the option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
         section = change.kind.section
         usual = {
-            ValueKind.PROPERTY: "cib-bootstrap-options",
-            ValueKind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
-            ValueKind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
+            changes.ValueKind.PROPERTY: "cib-bootstrap-options",
+            changes.ValueKind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
+            changes.ValueKind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
         }.get(change.kind, f"{section}-options" if section != "resources" else f"{change.owner}-{change.kind.set_tag}")
         needed = change.set_id and change.old is None and change.set_id != usual
         return ["--set-name", change.set_id] if needed else []
 
-    def _set_resource_value(self, change: ValueChange) -> ShellCommand:
+    def _set_resource_value(self, change: changes.ValueChange) -> ShellCommand:
         words = ["crm_resource", "--resource", change.owner, *_FLAGS.get(change.kind, [])]
         if change.new is None:
             words += ["--delete-parameter", change.name]
@@ -89,7 +81,7 @@ class LowLevelGenerator(CommandGenerator):
             *words, *self.get_set_name_option(change), *(["--force"] if self.targets_other_resource(change) else [])
         )
 
-    def targets_other_resource(self, change: ValueChange) -> bool:
+    def targets_other_resource(self, change: changes.ValueChange) -> bool:
         """Return whether crm_resource, unless forced, would also look for the value in a parent or child."""
         resource = self.get_resource(change.owner)
         tag = change.kind.set_tag
@@ -102,7 +94,7 @@ class LowLevelGenerator(CommandGenerator):
         parents = [descendant for descendant in self.cib.resources.walk() if resource in descendant.children]
         return any(parent.tag in ("clone", "master", "bundle") or has(parent) for parent in parents)
 
-    def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
+    def _change_operation(self, change: changes.OperationChange) -> list[ShellCommand]:
         if change.new is None:
             assert change.old is not None
             return [_make_cibadmin_command("--delete", "resources", _make_stub(change.old))]
@@ -112,7 +104,7 @@ class LowLevelGenerator(CommandGenerator):
             return [_make_cibadmin_command("--modify", "resources", holder)]
         return [_make_cibadmin_command("--replace", "resources", change.new.with_attributes({"id": change.old.id}))]
 
-    def _create(self, change: ObjectCreation) -> list[ShellCommand]:
+    def _create(self, change: changes.ObjectCreation) -> list[ShellCommand]:
         move_or_ban = match_move_or_ban(self.cib, change)
         if move_or_ban is None:
             if self.cib.configuration.first(change.section) is None:
@@ -124,25 +116,25 @@ class LowLevelGenerator(CommandGenerator):
         force = ["--force"] if already_there else []
         return [make_command("crm_resource", "--resource", resource, f"--{verb}", "--node", node, *force)]
 
-    def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
+    def _delete(self, change: changes.ObjectDeletion) -> list[ShellCommand]:
         return [_make_cibadmin_command("--delete", change.section, _make_stub(change.element))]
 
-    def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
+    def _clear(self, change: changes.ConstraintClearing) -> list[ShellCommand]:
         return [make_command("crm_resource", "--resource", change.resource, "--clear")]
 
-    def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
-        created = ObjectCreation(change.section, change.new)
+    def _replace(self, change: changes.ObjectReplacement) -> list[ShellCommand]:
+        created = changes.ObjectCreation(change.section, change.new)
         if match_move_or_ban(self.cib, created) is not None:
             return self._create(created)
         return [_make_cibadmin_command("--replace", change.section, change.new)]
 
-    def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
+    def _wrap(self, change: changes.ContainerCreation) -> list[ShellCommand]:
         return [_make_cibadmin_command("--replace", "resources", change.apply(self.cib).resources)]
 
-    def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
+    def _unwrap(self, change: changes.ContainerRemoval) -> list[ShellCommand]:
         return [_make_cibadmin_command("--replace", "resources", change.apply(self.cib).resources)]
 
-    def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
+    def _replace_section(self, change: changes.SectionReplacement) -> list[ShellCommand]:
         if change.new is None:
             return [_make_cibadmin_command("--delete", "configuration", Element(change.name))]
         if self.cib.configuration.first(change.name) is None:

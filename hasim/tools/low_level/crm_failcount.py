@@ -41,13 +41,9 @@ def crm_failcount(context: ProgramContext, parsed: ParsedArgs) -> int:
     node = parsed.get("node") or (context.node if context.dialect.has_early_options else "")
     error = _report_usage_error(parsed, node, delete)
     if error:
-        context.out(_get_usage())
+        context.out(TOOL.usage)
         return context.fail(f"error: {error}", 64)
     return _delete(context, parsed, node) if delete else _query(context, parsed, node)
-
-
-def _get_usage() -> str:
-    return TOOL.usage
 
 
 def _report_usage_error(parsed: ParsedArgs, node: str, delete: bool) -> str:

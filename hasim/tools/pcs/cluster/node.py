@@ -7,18 +7,8 @@ from dataclasses import replace
 
 from hasim.cib import Unsupported
 from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.tools.pcs.cluster import corosync_conf
 from hasim.tools.pcs.cluster.config import push, read_conf
-from hasim.tools.pcs.cluster.corosync_conf import (
-    PATH,
-    get_node_name,
-    list_node_names,
-    list_node_sections,
-    list_used_links,
-    map_sections,
-    remove_empty_sections,
-    remove_sections,
-    update_two_node,
-)
 from hasim.tools.pcs.cluster.lifecycle import destroy_on, require_node, require_stopped, run_on_node, start_nodes
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -56,7 +46,7 @@ def add(run: Invocation, words: list[str]) -> None:
         addresses = [name]
     _check_new(run, tree, name, addresses)
     run.raise_if_failed()
-    all_nodes = list_node_names(tree)
+    all_nodes = corosync_conf.list_node_names(tree)
     require_stopped(run, "cluster node add", all_nodes)
     _prepare(run, name)
     changed = _add_node_section(tree, name, addresses)
@@ -71,9 +61,9 @@ def add(run: Invocation, words: list[str]) -> None:
 
 
 def _check_new(run: Invocation, tree: ConfSection, name: str, addresses: list[str]) -> None:
-    nodes = list_node_sections(tree)
+    nodes = corosync_conf.list_node_sections(tree)
     taken = {value for node_section in nodes for key, value in node_section.keys.items() if key.startswith("ring")}
-    if name in {get_node_name(node_section) for node_section in nodes}:
+    if name in {corosync_conf.get_node_name(node_section) for node_section in nodes}:
         run.error(f"Node name '{name}' is already used by existing nodes; please, use other name")
     again = taken & set(addresses)
     if again:
@@ -83,13 +73,13 @@ def _check_new(run: Invocation, tree: ConfSection, name: str, addresses: list[st
             f"{'are' if plural else 'is'} already used by existing "
             f"nodes; please, use other address{'es' * plural}"
         )
-    links = len(list_used_links(tree))
+    links = len(corosync_conf.list_used_links(tree))
     if len(addresses) != links:
         run.error(
             f"{links} address{'es' * (links != 1)} must be specified for a node, {len(addresses)} "
             f"address{'es' * (len(addresses) != 1)} specified for node '{name}'"
         )
-    if run_on_node(run, name, "test", "-e", PATH)[0] == 0:
+    if run_on_node(run, name, "test", "-e", corosync_conf.PATH)[0] == 0:
         run.error_unless_forced(
             f"{name}: The host seems to be in a cluster already as cluster configuration files have been found on the "
             "host"
@@ -112,13 +102,16 @@ def _prepare(run: Invocation, name: str) -> None:
 
 def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> ConfSection:
     """Return the file with a new node, which gets the lowest free id."""
-    ids = {node_section.keys.get("nodeid", "") for node_section in list_node_sections(tree)}
+    ids = {node_section.keys.get("nodeid", "") for node_section in corosync_conf.list_node_sections(tree)}
     number = next(str(candidate) for candidate in range(1, len(ids) + 2) if str(candidate) not in ids)
-    rings = {f"ring{link}_addr": address for link, address in zip(list_used_links(tree), addresses, strict=False)}
+    rings = {
+        f"ring{link}_addr": address
+        for link, address in zip(corosync_conf.list_used_links(tree), addresses, strict=False)
+    }
     node = ConfSection("node", {**rings, "name": name, "nodeid": number})
     lists = tree.all("nodelist")
     last = replace(lists[-1], sections=(*lists[-1].sections, node))
-    return update_two_node(
+    return corosync_conf.update_two_node(
         replace(tree, sections=tuple(last if subsection is lists[-1] else subsection for subsection in tree.sections))
     )
 
@@ -130,7 +123,7 @@ def remove(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     tree = read_conf(run)
-    all_nodes = list_node_names(tree)
+    all_nodes = corosync_conf.list_node_names(tree)
     for name in sorted(set(words) - set(all_nodes)):
         run.error(f"Node '{name}' does not appear to exist in configuration")
     staying = [node_section for node_section in all_nodes if node_section not in words]
@@ -160,9 +153,11 @@ def _remove_from_cib_file(run: Invocation, node: str, names: list[str]) -> None:
 
 def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
     def remove_nodes(nodelist: ConfSection) -> ConfSection:
-        return remove_sections(nodelist, lambda node: get_node_name(node) in names)
+        return corosync_conf.remove_sections(nodelist, lambda node: corosync_conf.get_node_name(node) in names)
 
-    return update_two_node(remove_empty_sections(map_sections(tree, "nodelist", remove_nodes)))
+    return corosync_conf.update_two_node(
+        corosync_conf.remove_empty_sections(corosync_conf.map_sections(tree, "nodelist", remove_nodes))
+    )
 
 
 @command("cluster node clear", "<node>", options="--force")
@@ -172,7 +167,7 @@ def clear(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError
     require_node(run)
     name = words[0]
-    if name in list_node_names(read_conf(run)):
+    if name in corosync_conf.list_node_names(read_conf(run)):
         run.error_unless_forced(
             f"node '{name}' seems to be still in the cluster; this command should be used only with nodes that have "
             "been removed from the cluster"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.constraint.config_text import format_set_constraint
@@ -14,7 +15,6 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import (
-    RESOURCE_TAGS,
     find_any_resource,
     find_parent,
     find_parent_bundle,
@@ -158,13 +158,10 @@ def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
     if element.tag == "rsc_ticket":
         same = [constraint for constraint in same if constraint.get("ticket") == element.get("ticket")]
     if same:
-        run.err("\n".join(["Duplicate constraints:", *(f"  {_get_sets_key(constraint)}" for constraint in same)]))
+        listed = [f"  {format_set_constraint(constraint, with_ids=True)}" for constraint in same]
+        run.err("\n".join(["Duplicate constraints:", *listed]))
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
-
-
-def _get_sets_key(element: Element) -> str:
-    return format_set_constraint(element, with_ids=True)
 
 
 def _check_colocation_options(run: Invocation, options: dict[str, str]) -> dict[str, str]:

@@ -10,13 +10,13 @@ from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import is_true
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.cib_edits import get_value, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import (
-    RESOURCE_TAGS,
     find_any_resource,
     find_parent,
     find_parent_clone,
