@@ -40,9 +40,7 @@ def failcount_steps(session):
 
 
 def tint(colour, share=0.13):
-    return tuple(
-        share * np.array(to_rgb(colour)) + (1 - share) * np.array(to_rgb(plt.rcParams["figure.facecolor"]))
-    )
+    return tuple(share * np.array(to_rgb(colour)) + (1 - share) * np.array(to_rgb(plt.rcParams["figure.facecolor"])))
 
 
 def plot_placement(session, *, ax=None):

@@ -219,17 +219,7 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
         raise KeyError(f"no such resource: {resource}")
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
-    record = _find_last_record(decision.scores, resource, node)
-    return (
-        ScoreBreakdown(resource, node, None)
-        if record is None
-        else ScoreBreakdown(resource, node, record.score, record.causes)
-    )
-
-
-def _find_last_record(records: Iterable[ScoreRecord], resource: str, node: str) -> ScoreRecord | None:
-    matching = [record for record in records if record.function and record.resource == resource and record.node == node]
-    return matching[-1] if matching else None
+    return ScoreIndex(decision.scores).get_breakdown(resource, node)
 
 
 class ScoreIndex:
@@ -241,11 +231,9 @@ class ScoreIndex:
     def get_breakdown(self, resource: str, node: str) -> ScoreBreakdown:
         """Return the breakdown for a resource on a node."""
         record = self._last.get((resource, node))
-        return (
-            ScoreBreakdown(resource, node, None)
-            if record is None
-            else ScoreBreakdown(resource, node, record.score, record.causes)
-        )
+        if record is None:
+            return ScoreBreakdown(resource, node, None)
+        return ScoreBreakdown(resource, node, record.score, record.causes)
 
     def trace_dominant_cause(self, resource: str, node: str) -> tuple[ScoreCause, ...]:
         """Return the largest term of a score, then the largest term behind it, and so on through colocations."""

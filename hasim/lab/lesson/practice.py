@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import date
 
 import ipywidgets as widgets
-from IPython import display as _display_module
 
 from hasim.course import load_exercises
 from hasim.course.exam import build_exam
@@ -15,6 +14,7 @@ from hasim.course.spaced_repetition import read_attempts, schedule_reviews
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, create_panel
 from hasim.lab.model.autosave import get_autosave_folder
+from hasim.lab.notebook import display_output
 
 FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE)
 """Indexed by streak. The last level applies to all longer streaks."""
@@ -71,5 +71,5 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         number = now.toordinal()
         tasks = (*build_exam(number), *(generate(number) for generate in TASK_GENERATORS.values()))
         panel = create_panel(tasks[number % len(tasks)], panel_lang, FeedbackLevel.ALL)
-    _display_module.display(widgets.HTML(f"<b>{heading}</b>"))  # type: ignore[no-untyped-call]
+    display_output(widgets.HTML(f"<b>{heading}</b>"))
     return panel

@@ -18,6 +18,7 @@ from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import DONE, OPEN, render_line
 from hasim.lab.model.autosave import AUTOSAVE_SUFFIX, get_autosave_folder
+from hasim.lab.notebook import display_output
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
 
 
@@ -133,9 +134,7 @@ class PrePostTestPanel:
         update_traits(self._page, value=f'<div role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>')
 
     def _ipython_display_(self) -> None:
-        from IPython.display import display
-
-        display(self.widget)  # type: ignore[no-untyped-call]
+        display_output(self.widget)
 
 
 def _get_answer_path(name: str) -> Path | None:

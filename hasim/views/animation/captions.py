@@ -14,28 +14,8 @@ from hasim.cib import INFINITY
 from hasim.i18n import translate
 from hasim.linux.drbd import SplitBrainRecord
 from hasim.linux.world import EventRecord
-from hasim.pacemaker import World
+from hasim.pacemaker import World, records
 from hasim.pacemaker.http_client import OK
-from hasim.pacemaker.records import (
-    AttributeRecord,
-    CleanupRecord,
-    ClientRecord,
-    DcElectionRecord,
-    DoubleMountRecord,
-    FailCountRecord,
-    FatalErrorRecord,
-    FaultRecord,
-    FencedAliveRecord,
-    FenceFailureRecord,
-    FenceRequestRecord,
-    FenceSuccessRecord,
-    KillRecord,
-    MembershipRecord,
-    OperationRecord,
-    OperationStartRecord,
-    PanicRecord,
-    WatchdogRecord,
-)
 from hasim.views.animation.caption_context import CaptionContext, format_distinct_nodes, format_nodes
 
 Partitions = frozenset[frozenset[str]]
@@ -61,17 +41,17 @@ class MembershipTracker:
         self.members.pop(node, None)
 
     def classify_change(
-        self, records: Sequence[MembershipRecord], leaving: Collection[str]
+        self, events: Sequence[records.MembershipRecord], leaving: Collection[str]
     ) -> tuple[str, tuple[str, ...], list[tuple[str, ...]]]:
         """Apply the events of one change and return its message key, the affected nodes and the partitions.
 
         The key is "" if a node was only briefly absent. `leaving` are the nodes that announced a shutdown.
         """
         before, lost = self.partitions, set[str]()
-        for record in records:
+        for record in events:
             lost |= set(record.left)
             self.members[record.node] = frozenset(record.members)
-        lost -= {record.node for record in records}
+        lost -= {record.node for record in events}
         for node in lost:
             self.remove(node)
         after = self.partitions
@@ -155,17 +135,17 @@ class EventCaptioner:
         self.rebooting: set[str] = set()  # reset or fenced, and not seen since
         self.stopping: set[tuple[str, str]] = set()
 
-    def caption_events(self, records: Sequence[EventRecord], step: int) -> Iterator[Caption]:
+    def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Caption]:
         """Caption the events of one step."""
         consumed = 0
-        for index, record in enumerate(records):
+        for index, record in enumerate(events):
             last = index
-            if isinstance(record, MembershipRecord):
+            if isinstance(record, records.MembershipRecord):
                 if index < consumed:
                     continue
-                last = self._find_membership_end(records, index)
+                last = self._find_membership_end(events, index)
                 consumed = last + 1
-                change = [event for event in records[index:consumed] if isinstance(event, MembershipRecord)]
+                change = [event for event in events[index:consumed] if isinstance(event, records.MembershipRecord)]
                 caption = self._caption_membership(change)
             else:
                 handler = _HANDLERS.get(type(record))
@@ -173,18 +153,18 @@ class EventCaptioner:
             if caption is not None:
                 yield replace(caption, time=record.time, step=step, event_count=last + 1)
 
-    def _find_membership_end(self, records: Sequence[EventRecord], first: int) -> int:
+    def _find_membership_end(self, events: Sequence[EventRecord], first: int) -> int:
         """Return the index of the last membership event of the change that starts at `first`."""
         last = first
-        for index in range(first, len(records)):
-            if records[index].time > records[first].time + SAME_CHANGE_MS:
+        for index in range(first, len(events)):
+            if events[index].time > events[first].time + SAME_CHANGE_MS:
                 break
-            if isinstance(records[index], MembershipRecord):
+            if isinstance(events[index], records.MembershipRecord):
                 last = index
         return last
 
-    def _caption_membership(self, records: Sequence[MembershipRecord]) -> Caption | None:
-        key, nodes, partitions = self.membership.classify_change(records, self.leaving)
+    def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Caption | None:
+        key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         if not key or (key == "left" and set(nodes) <= self.fenced_nodes):
             return None
         if key == "split":
@@ -192,13 +172,13 @@ class EventCaptioner:
         values: dict[str, Any] = {}
         if key == "left":
             values = {"others": nodes}
-            nodes = tuple(sorted({record.node for record in records}))
+            nodes = tuple(sorted({record.node for record in events}))
         self.leaving -= set(nodes)
         self.fenced_nodes -= set(nodes)
         self.rebooting -= set(nodes) if key in ("joined", "met") else set()
         return Caption(key, HINT if key == "leaves" else STEP, (), nodes, values)
 
-    def on_killed(self, record: KillRecord) -> Caption | None:
+    def on_killed(self, record: records.KillRecord) -> Caption | None:
         """Caption a killed process, unless an agent killed it to stop its resource."""
         is_server = record.pid is not None
         kill = (record.time, record.node, record.process)  # a server has several processes
@@ -208,26 +188,26 @@ class EventCaptioner:
         values = {"process": record.process}
         return Caption("killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values)
 
-    def on_fault(self, record: FaultRecord) -> None:
+    def on_fault(self, record: records.FaultRecord) -> None:
         """Track a power failure. `input_captions` captions the fault itself."""
         if record.fault in ("power-off", "broken"):
             self._mark_off(record.node)
 
-    def on_reset(self, record: PanicRecord | WatchdogRecord) -> Caption:
+    def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Caption:
         """Caption a node that resets itself."""
         self._mark_off(record.node)
         self.rebooting.add(record.node)
-        if isinstance(record, PanicRecord):
+        if isinstance(record, records.PanicRecord):
             reason = "message" if record.message is not None else None
         else:
             reason = RESET_REASONS.get(str(record.why))
         return Caption(f"reset.{reason}" if reason else "reset", RESULT, (), (record.node,))
 
-    def on_fatal(self, record: FatalErrorRecord) -> Caption:
+    def on_fatal(self, record: records.FatalErrorRecord) -> Caption:
         """Caption a fatal exit of Pacemaker."""
         return Caption("fatal", RESULT, (), (record.node,))
 
-    def on_fail_count(self, record: FailCountRecord) -> Caption | None:
+    def on_fail_count(self, record: records.FailCountRecord) -> Caption | None:
         """Caption a monitor failure. A jump to INFINITY is captioned by the failed operation instead."""
         count, name = record.value, record.resource
         if record.cause != "failure" or not 0 < count < INFINITY:
@@ -236,7 +216,7 @@ class EventCaptioner:
         values = {"count": count, "limit": limit} if limit else {"count": count}
         return Caption("noticed" if limit else "noticed.any", RESULT, (name,), (record.node,), values)
 
-    def on_attribute(self, record: AttributeRecord) -> Caption | None:
+    def on_attribute(self, record: records.AttributeRecord) -> Caption | None:
         """Caption a changed node attribute if a rule refers to it."""
         name, value = record.name, record.value
         if name == "shutdown" and value is not None:
@@ -245,7 +225,7 @@ class EventCaptioner:
             return None
         return Caption("attribute", HINT, (), (record.node,), {"name": name, "value": value})
 
-    def on_dc_elected(self, record: DcElectionRecord) -> Caption | None:
+    def on_dc_elected(self, record: records.DcElectionRecord) -> Caption | None:
         """Caption the first DC, or a new one unless a node is leaving.
 
         A rebooting node that is elected before it has seen another node is reported as up again.
@@ -258,14 +238,14 @@ class EventCaptioner:
             return None
         return Caption("leader", STEP if is_first else HINT, (), (record.node,))
 
-    def on_fencing(self, record: FenceRequestRecord) -> Caption:
+    def on_fencing(self, record: records.FenceRequestRecord) -> Caption:
         """Caption the start of fencing."""
         return Caption("fencing", STEP, (), (record.target,), {"by": record.asker})
 
-    def on_fenced(self, record: FenceSuccessRecord | FenceFailureRecord) -> Caption:
+    def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Caption:
         """Caption successful or failed fencing."""
         target = record.target
-        if not isinstance(record, FenceSuccessRecord):
+        if not isinstance(record, records.FenceSuccessRecord):
             return Caption("fencing.failed", RESULT, (), (target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
@@ -274,15 +254,15 @@ class EventCaptioner:
         self.rebooting.add(target)
         return Caption("fenced", RESULT, (), (target,))
 
-    def on_fenced_alive(self, record: FencedAliveRecord) -> Caption:
+    def on_fenced_alive(self, record: records.FencedAliveRecord) -> Caption:
         """Caption a running node that learns that it was fenced."""
         return Caption("fenced.alive", RESULT, (), (record.node,))
 
-    def on_client(self, record: ClientRecord) -> Caption | None:
+    def on_client(self, record: records.ClientRecord) -> Caption | None:
         """Request a frame without text when the client is not served."""
         return Caption("", MINOR) if record.seen != OK else None
 
-    def on_operation_begin(self, record: OperationStartRecord) -> Caption | None:
+    def on_operation_begin(self, record: records.OperationStartRecord) -> Caption | None:
         """Caption the beginning of a stop. Starts are captioned when they succeed."""
         name, task = record.resource, record.operation
         if task != "stop":
@@ -290,7 +270,7 @@ class EventCaptioner:
         self.stopping.add((name, record.node))
         return None if self.context.is_background(name) else Caption("stops", MINOR, (name,), (record.node,))
 
-    def on_operation_end(self, record: OperationRecord) -> Caption | None:
+    def on_operation_end(self, record: records.OperationRecord) -> Caption | None:
         """Caption a failed operation or a successful start, migration or promotion."""
         name, task = record.resource, record.operation
         if task == "stop":
@@ -325,11 +305,11 @@ class EventCaptioner:
         for nodes in self.running.values():
             nodes.discard(node)
 
-    def on_cleanup(self, record: CleanupRecord) -> Caption:
+    def on_cleanup(self, record: records.CleanupRecord) -> Caption:
         """Caption a cleanup."""
         return Caption("cleaned.on", CAUSE, (record.resource,), (record.node,))
 
-    def on_double_mount(self, record: DoubleMountRecord) -> Caption:
+    def on_double_mount(self, record: records.DoubleMountRecord) -> Caption:
         """Caption a file system that is mounted on two nodes."""
         return Caption("mounted", RESULT, (), tuple(record.nodes), {"device": record.device})
 
@@ -362,22 +342,22 @@ RESET_REASONS: Final[Mapping[str, str]] = {
 """The message key suffix for each reason for a watchdog reset by sbd."""
 
 _HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Caption | None]] = {
-    KillRecord: EventCaptioner.on_killed,
-    FaultRecord: EventCaptioner.on_fault,
-    PanicRecord: EventCaptioner.on_reset,
-    WatchdogRecord: EventCaptioner.on_reset,
-    FatalErrorRecord: EventCaptioner.on_fatal,
-    FailCountRecord: EventCaptioner.on_fail_count,
-    AttributeRecord: EventCaptioner.on_attribute,
-    DcElectionRecord: EventCaptioner.on_dc_elected,
-    FenceRequestRecord: EventCaptioner.on_fencing,
-    FenceSuccessRecord: EventCaptioner.on_fenced,
-    FenceFailureRecord: EventCaptioner.on_fenced,
-    FencedAliveRecord: EventCaptioner.on_fenced_alive,
-    ClientRecord: EventCaptioner.on_client,
-    OperationStartRecord: EventCaptioner.on_operation_begin,
-    OperationRecord: EventCaptioner.on_operation_end,
-    CleanupRecord: EventCaptioner.on_cleanup,
-    DoubleMountRecord: EventCaptioner.on_double_mount,
+    records.KillRecord: EventCaptioner.on_killed,
+    records.FaultRecord: EventCaptioner.on_fault,
+    records.PanicRecord: EventCaptioner.on_reset,
+    records.WatchdogRecord: EventCaptioner.on_reset,
+    records.FatalErrorRecord: EventCaptioner.on_fatal,
+    records.FailCountRecord: EventCaptioner.on_fail_count,
+    records.AttributeRecord: EventCaptioner.on_attribute,
+    records.DcElectionRecord: EventCaptioner.on_dc_elected,
+    records.FenceRequestRecord: EventCaptioner.on_fencing,
+    records.FenceSuccessRecord: EventCaptioner.on_fenced,
+    records.FenceFailureRecord: EventCaptioner.on_fenced,
+    records.FencedAliveRecord: EventCaptioner.on_fenced_alive,
+    records.ClientRecord: EventCaptioner.on_client,
+    records.OperationStartRecord: EventCaptioner.on_operation_begin,
+    records.OperationRecord: EventCaptioner.on_operation_end,
+    records.CleanupRecord: EventCaptioner.on_cleanup,
+    records.DoubleMountRecord: EventCaptioner.on_double_mount,
     SplitBrainRecord: EventCaptioner.on_split_brain,
 }
