@@ -27,7 +27,7 @@ def test_the_journal_and_every_log_file_can_be_read(board: Board, panel: LogsPan
             panel._file.value = path
             text = str(machine.journal) if not path else machine.files.read(path)
             lines = len(text.splitlines())
-            assert f"{lines} of {lines} lines, 0 of them new" in panel._shown.html
+            assert f"{lines} of {lines} line{'s' * (lines != 1)}, 0 of them new" in panel._shown.html
     assert "/var/log/cluster/corosync.log" in dict(panel._file.options)
 
 
