@@ -37,9 +37,9 @@ EXAMPLES = (
 
 def add_arguments(parser: ArgumentParser) -> None:
     """Define the arguments of the command."""
-    parser.usage = "%(prog)s FILE [NEW] [options]"
+    parser.usage = "%(prog)s FILE [options]\n       %(prog)s OLD NEW [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
-    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with FILE")
+    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with OLD")
     parser.add_argument(
         "--seconds",
         type=make_number_type(float, allow_zero=True),
@@ -56,7 +56,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 def run(args: Namespace) -> ExitStatus:
     """Print the findings, and fail on a single point of failure, a finding not in the baseline, or a regression."""
     if args.new and (args.seconds is not None or args.baseline):
-        raise CommandError("--seconds and --baseline do not apply to a comparison of two files", ExitStatus.USAGE)
+        raise CommandError("--seconds and --baseline do not apply to hasim check OLD NEW", ExitStatus.USAGE)
     seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds
     options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save)
     with report_read_errors(args.baseline, ValueError):
