@@ -10,10 +10,9 @@ from hasim.cib.status import HistoryEntry
 from hasim.cib.timestamp import read_timestamp
 from hasim.importers.errors import ConfigImportError
 from hasim.pacemaker.scheduler.cluster import ResourceHistory, WorkingSet
-from hasim.pacemaker.scheduler.history.device_digests import device_digests
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
-from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
+from hasim.pacemaker.scheduler.history.parameter_changes import device_digests, operation_parameters
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.tools.working_set import has_legacy_failures
 

@@ -9,8 +9,8 @@ from enum import StrEnum
 from typing import Final
 
 from hasim.cib.compression import DecompressionLimitError, decompress
+from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
-from hasim.importers.pasted_text import extract_statements, strip_mail_quotes
 from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.session.share_link import is_link

@@ -8,9 +8,8 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
-from hasim.importers.crmsh import DEFAULT_NODES, add_nodes
+from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
-from hasim.importers.pasted_text import PROMPT, SUDO
 from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
 from hasim.session.scenarios.options import MAX_NODES, is_host_name

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.importers.crmsh import PROMPT
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_outline, parse_pairs, split_id
-from hasim.importers.pasted_text import PROMPT
 from hasim.importers.pcs_constraints import allocate_id, parse_constraints, parse_rule
 
 RESOURCE_LINE: Final = re.compile(r"(?m)^\s*Resource: \S+ \(.*\bclass=")

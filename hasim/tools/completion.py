@@ -20,8 +20,7 @@ from hasim.tools.crm.root_level import ROOT
 from hasim.tools.crm_mon.options import SECTIONS
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.options import Option, OptionArity
-from hasim.tools.pcs.command_registry import NOUNS, find_command, list_next_words
-from hasim.tools.pcs.help import format_main_usage, format_usage
+from hasim.tools.pcs.command_registry import NOUNS, find_command, format_main_usage, format_usage, list_next_words
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
 from hasim.tools.shell_runner import PATH
 from hasim.tools.tool_registry import get_tool

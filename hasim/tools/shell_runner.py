@@ -30,7 +30,24 @@ from hasim.pacemaker.world import MutableCluster
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crmsh.agents import use_extra_agents
 from hasim.tools.live_access import LiveAccess, NodeContext
-from hasim.tools.program_latency import get_exit_latency, get_startup_latency
+
+_SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
+_ENDING = {"crm": 0.12, "pcs": 0.07}
+_PREFIXES = ("attrd_", "cibadmin", "corosync-", "crm_", "crmadmin")
+_TOOL = 0.03
+
+
+def get_startup_latency(program: str) -> float:
+    """Return seconds from typing a program's name to its first effect."""
+    if program in _SECONDS:
+        return _SECONDS[program]
+    return _TOOL if program.startswith(_PREFIXES) else 0.0
+
+
+def get_exit_latency(program: str) -> float:
+    """Return seconds from a program's last effect until its command has returned."""
+    return _ENDING.get(program, 0.0)
+
 
 REFUSED = 3
 """The exit status of a command that uses something which is not modelled."""

@@ -7,11 +7,10 @@ from itertools import count, islice
 
 import pytest
 
-from hasim.analysis.availability import state_graph
+from hasim.analysis.availability import monte_carlo
 from hasim.analysis.availability.estimate import apply_setting, estimate_availability, estimate_interval
 from hasim.analysis.availability.failure_rates import HOUR, YEAR, FailureModel, FailureRates, parse_rates
-from hasim.analysis.availability.monte_carlo import MonteCarloRun
-from hasim.analysis.availability.state_graph import SteadyStateGraph
+from hasim.analysis.availability.monte_carlo import MonteCarloRun, SteadyStateGraph
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
 from hasim.session import Session
@@ -56,7 +55,7 @@ def test_cached_states_match_full_simulation(monkeypatch: pytest.MonkeyPatch) ->
 
     looked_up = lived()
     numbers = count()
-    monkeypatch.setattr(state_graph, "_compute_key", lambda world: next(numbers))
+    monkeypatch.setattr(monte_carlo, "_compute_key", lambda world: next(numbers))
     played = lived()
     assert looked_up.keys() == played.keys()
     for cause, seconds in played.items():

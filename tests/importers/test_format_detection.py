@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 
 from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config
+from hasim.importers.crmsh import extract_statements
 from hasim.importers.format_detection import MAX_BYTES, ConfigFormat, detect_format
-from hasim.importers.pasted_text import extract_statements
 from tests.support.cib_xml import cib, primitive
 
 XML = cib(primitive("sap", "ocf:heartbeat:SAPInstance"))

@@ -9,8 +9,7 @@ from math import exp, log, sqrt
 from typing import TYPE_CHECKING, Final
 
 from hasim.analysis.availability.failure_rates import HOUR, YEAR, FailureRates
-from hasim.analysis.availability.monte_carlo import MonteCarloRun, YearTotals
-from hasim.analysis.availability.state_graph import SteadyStateGraph
+from hasim.analysis.availability.monte_carlo import MonteCarloRun, SteadyStateGraph, YearTotals
 from hasim.analysis.outage_search import OutageSearch
 from hasim.cib import Cib, Element
 from hasim.cib.duration import parse_duration

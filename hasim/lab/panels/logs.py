@@ -7,8 +7,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, add_description, set_options, update_traits
-from hasim.lab.widgets.clickable_html import ClickableHtml
+from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options, update_traits
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World

@@ -7,7 +7,9 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
+import anywidget
 import ipywidgets as widgets
+import traitlets
 from traitlets import HasTraits
 
 from hasim.lab.model.controller import BoardController
@@ -110,3 +112,20 @@ def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
 def load_css(*names: str) -> str:
     """Concatenate the palette's custom properties and the named files in ``static``."""
     return PALETTE_CSS + "".join((STATIC / f"{name}.css").read_text(encoding="utf-8") for name in names)
+
+
+class ClickableHtml(anywidget.AnyWidget):
+    """Shows `html`; `picked` is called with the value of ``data-value`` when an element that has one is clicked."""
+
+    _esm = STATIC / "clickable_html.js"
+    html = traitlets.Unicode().tag(sync=True)
+
+    def __init__(self, picked: Callable[[str], None] | None = None) -> None:
+        super().__init__()
+        self._picked = picked
+        self.on_msg(lambda _, content, __: self.hear(content))
+
+    def hear(self, content: Any) -> None:
+        """Handle a message from the browser about a click."""
+        if self._picked is not None and "value" in content:
+            self._picked(str(content["value"]))

@@ -9,9 +9,15 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.cib_file import CibFile
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, PcsCommand, find_command
+from hasim.tools.pcs.command_registry import (
+    NOT_MODELLED,
+    NOUNS,
+    PcsCommand,
+    find_command,
+    format_main_usage,
+    format_usage,
+)
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
-from hasim.tools.pcs.help import format_main_usage, format_usage
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.options import find_negative_numbers, split_options
 

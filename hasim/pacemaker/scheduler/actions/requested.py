@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.action import connect
-from hasim.pacemaker.scheduler.actions.fencing_delay import delay_for, priority_fencing_delay
+from hasim.pacemaker.scheduler.actions.fencing import delay_for, priority_fencing_delay
 from hasim.pacemaker.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
 from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind
 from hasim.pacemaker.scheduler.resource import Primitive
