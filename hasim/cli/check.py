@@ -8,17 +8,8 @@ from argparse import Namespace
 from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckOptions, run_check
 from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.formatters.outages_json_junit import parse_baseline
+from hasim.cli import console
 from hasim.cli.arguments import ArgumentParser, make_number_type
-from hasim.cli.console import (
-    CommandError,
-    Deadline,
-    ExitStatus,
-    escape_control_characters,
-    report_read_errors,
-    report_write_errors,
-    show_progress,
-    show_status,
-)
 from hasim.cli.input_files import (
     CONFIG_HELP,
     load_config,
@@ -53,28 +44,30 @@ def add_arguments(parser: ArgumentParser) -> None:
     parser.add_language_option()
 
 
-def run(args: Namespace) -> ExitStatus:
+def run(args: Namespace) -> console.ExitStatus:
     """Print the findings, and fail on a single point of failure, a finding not in the baseline, or a regression."""
     if args.new and (args.seconds is not None or args.baseline):
-        raise CommandError("--seconds and --baseline do not apply to hasim check OLD NEW", ExitStatus.USAGE)
+        raise console.CommandError(
+            "--seconds and --baseline do not apply to hasim check OLD NEW", console.ExitStatus.USAGE
+        )
     seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds
     options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save)
-    with report_read_errors(args.baseline, ValueError):
+    with console.report_read_errors(args.baseline, ValueError):
         accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
     configs = []
     for path in [args.file] if args.new is None else [args.file, args.new]:
-        with report_read_errors(path, ConfigImportError, ValueError):
+        with console.report_read_errors(path, ConfigImportError, ValueError):
             configs.append(load_config(path, args.lang))
-    with report_read_errors(path, ConfigImportError, ValueError), open_process_pool() as executor:
+    with console.report_read_errors(path, ConfigImportError, ValueError), open_process_pool() as executor:
         if args.new:
-            with show_progress("Comparing") as progress:
+            with console.show_progress("Comparing") as progress:
                 output = run_comparison(configs[0], configs[1], options, progress)
         else:
-            with show_status() as status:
-                output = run_check(configs[0], options, accepted, Deadline, status, executor)
+            with console.show_status() as status:
+                output = run_check(configs[0], options, accepted, console.Deadline, status, executor)
     for name, text in output.files.items():
-        with report_write_errors(name):
+        with console.report_write_errors(name):
             os.makedirs(args.save, exist_ok=True)
             write_text(name, text, like=path)
-    print(escape_control_characters(output.text), end="")
-    return ExitStatus.CHECK_FAILED if output.failures else ExitStatus.OK
+    print(console.escape_control_characters(output.text), end="")
+    return console.ExitStatus.CHECK_FAILED if output.failures else console.ExitStatus.OK

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.course import predicates
 from hasim.course.exam.variants import (
     ConfigTypo,
     NodeBan,
@@ -14,15 +15,6 @@ from hasim.course.exam.variants import (
     move_site_to,
 )
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    are_all_online,
-    get_node_state,
-    get_site_node,
-    has_rebooted,
-    list_constraints,
-    measure_downtime,
-    survives_node_loss,
-)
 from hasim.course.tutorial import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
@@ -58,7 +50,9 @@ def choose_scenario(number: int) -> RebootScenario:
 def is_restored(session: Session) -> bool:
     """Return whether either node can take over and only the original location constraint remains."""
     return (
-        are_all_online(session) and len(list_constraints(session, "rsc_location")) == 1 and survives_node_loss(session)
+        predicates.are_all_online(session)
+        and len(predicates.list_constraints(session, "rsc_location")) == 1
+        and predicates.survives_node_loss(session)
     )
 
 
@@ -87,15 +81,15 @@ def build_task(number: int) -> TaskExercise:
         goals=(
             TaskGoal(
                 Message("both nodes were rebooted"),
-                lambda s: all(has_rebooted(s, node) for node in NODES),
+                lambda s: all(predicates.has_rebooted(s, node) for node in NODES),
             ),
             TaskGoal(
                 Message("the site was down for five seconds at most"),
-                lambda s: measure_downtime(s) <= MAX_DOWNTIME,
+                lambda s: predicates.measure_downtime(s) <= MAX_DOWNTIME,
             ),
             TaskGoal(
                 Message("the site runs on {home}", home=scenario.home),
-                lambda s: get_site_node(s) == scenario.home,
+                lambda s: predicates.get_site_node(s) == scenario.home,
             ),
             TaskGoal(
                 Message("either node can take the site over, and no order is left"),
@@ -105,20 +99,20 @@ def build_task(number: int) -> TaskExercise:
         misconceptions=(
             Misconception(
                 "under-running-services",
-                lambda s: measure_downtime(s) > MAX_DOWNTIME,
+                lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
                 Message("A node was taken down under the running site, or the site was sent where it could not run."),
             ),
             Misconception(
                 "half-done",
                 lambda s: (
-                    sum(has_rebooted(s, node) for node in NODES) == 1
-                    or any(get_node_state(s, node) == "standby" for node in NODES)
+                    sum(predicates.has_rebooted(s, node) for node in NODES) == 1
+                    or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
                 ),
                 Message("One node is done."),
             ),
             Misconception(
                 "orders-left",
-                lambda s: len(list_constraints(s, "rsc_location")) > 1,
+                lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
                 Message("An order that somebody gave once is still in force."),
             ),
         ),

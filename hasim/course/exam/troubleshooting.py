@@ -4,15 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.course.exam.variants import (
-    ConfigTypo,
-    NodeBan,
-    build_setup,
-    choose_ban,
-    choose_typo,
-    choose_variant,
-    move_site_to,
-)
+from hasim.course.exam import variants
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import (
     get_meta_attribute,
@@ -34,25 +26,25 @@ class OutageCauses:
     """The injected problems: an httpd typo on `node`, a ban on its peer, and a stopped resource."""
 
     node: str
-    typo: ConfigTypo
-    ban: NodeBan
+    typo: variants.ConfigTypo
+    ban: variants.NodeBan
     stopped: str
 
 
 def choose_causes(number: int) -> OutageCauses:
     """Choose the problems for an exam number."""
-    node = choose_variant(number, "find: at", NODES)
+    node = variants.choose_variant(number, "find: at", NODES)
     peer = get_peer(node)
-    standby = NodeBan(f"crm node standby {peer}", f"crm node online {peer}")
+    standby = variants.NodeBan(f"crm node standby {peer}", f"crm node online {peer}")
     return OutageCauses(
         node,
-        choose_typo(number, "find: mistake"),
-        choose_variant(number, "find: ban", (choose_ban(number, "find: constraint", peer), standby)),
-        choose_variant(number, "find: stopped", SITE_RESOURCES),
+        variants.choose_typo(number, "find: mistake"),
+        variants.choose_variant(number, "find: ban", (variants.choose_ban(number, "find: constraint", peer), standby)),
+        variants.choose_variant(number, "find: stopped", SITE_RESOURCES),
     )
 
 
-def has_typo(session: Session, typo: ConfigTypo) -> bool:
+def has_typo(session: Session, typo: variants.ConfigTypo) -> bool:
     """Return whether the typo is still present on any node."""
     machines = (session.world.machines[node].files for node in NODES)
     return any(typo.line in files.read(typo.file) for files in machines if files.is_file(typo.file))
@@ -67,11 +59,11 @@ def build_task(number: int) -> TaskExercise:
         text=Message(
             "The site is down. Bring it back such that it survives the death of either node. More than one thing is wrong."
         ),
-        setup=build_setup(
+        setup=variants.build_setup(
             number,
             "tutorial",
             (
-                *move_site_to(causes.node),
+                *variants.move_site_to(causes.node),
                 {"at": causes.node, "run": causes.ban.command},
                 {"settle": True},
                 {"at": causes.node, "run": causes.typo.command},

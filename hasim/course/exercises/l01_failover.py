@@ -2,17 +2,8 @@
 
 from typing import Final
 
+from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    are_all_online,
-    get_fail_count,
-    get_location,
-    get_meta_attribute,
-    get_node_state,
-    get_site_node,
-    list_cli_constraints,
-    list_constraints,
-)
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import NODES, get_peer, kill_httpd
@@ -31,19 +22,21 @@ BRING_BACK = TaskExercise(
     goals=(
         TaskGoal(
             Message("the site runs on node1"),
-            lambda s: get_site_node(s) == "node1",
+            lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(
             Message("no failures are remembered"),
-            lambda s: not any(get_fail_count(s, "httpd", node) for node in NODES),
+            lambda s: not any(predicates.get_fail_count(s, "httpd", node) for node in NODES),
         ),
         TaskGoal(
             Message("no constraint keeps it from either node"),
-            lambda s: not list_cli_constraints(s) and len(list_constraints(s, "rsc_location")) == 1,
+            lambda s: (
+                not predicates.list_cli_constraints(s) and len(predicates.list_constraints(s, "rsc_location")) == 1
+            ),
         ),
         TaskGoal(
             Message("both nodes may run things"),
-            are_all_online,
+            predicates.are_all_online,
         ),
         TaskGoal(
             Message("what runs stays where it is, and three failures are too many, as before"),
@@ -53,7 +46,7 @@ BRING_BACK = TaskExercise(
     misconceptions=(
         Misconception(
             "move-too-weak",
-            lambda s: get_site_node(s) == "node2" and bool(list_cli_constraints(s)),
+            lambda s: predicates.get_site_node(s) == "node2" and bool(predicates.list_cli_constraints(s)),
             Message(
                 "You have asked for a move, and nothing moved: your wish stands in the configuration (look for cli-), but "
                 "resource-stickiness holds the site more strongly. Which kind of move does not ask, but forbids the old node? "
@@ -62,7 +55,7 @@ BRING_BACK = TaskExercise(
         ),
         Misconception(
             "move-without-clear",
-            lambda s: bool(list_cli_constraints(s)),
+            lambda s: bool(predicates.list_cli_constraints(s)),
             Message(
                 "A move is carried out by a constraint, and the constraint is still there. Look for cli- in the "
                 "configuration: what would it do at the next failure of node1?"
@@ -70,7 +63,7 @@ BRING_BACK = TaskExercise(
         ),
         Misconception(
             "standby-for-good",
-            lambda s: get_node_state(s, "node2") == "standby",
+            lambda s: predicates.get_node_state(s, "node2") == "standby",
             Message(
                 "The site is where it belongs, but node2 still may run nothing. If node1 dies now, who takes over?"
             ),
@@ -93,12 +86,12 @@ BRING_BACK = TaskExercise(
         ),
         Misconception(
             "a-rule-instead-of-an-action",
-            lambda s: len(list_constraints(s, "rsc_location")) > 1,
+            lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
             Message("There is a new constraint now, and it will count for ever. You were asked for one move, today."),
         ),
         Misconception(
             "counted-forever",
-            lambda s: get_site_node(s) == "node2" and get_fail_count(s, "httpd", "node1") >= 3,
+            lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") >= 3,
             Message(
                 "The cluster still remembers three failures on node1, and migration-threshold is 3: it will not go "
                 "there. A repaired machine does not tell the cluster that it is repaired; somebody has to."
@@ -106,7 +99,7 @@ BRING_BACK = TaskExercise(
         ),
         Misconception(
             "cleanup-moves-back",
-            lambda s: get_site_node(s) == "node2" and get_fail_count(s, "httpd", "node1") == 0,
+            lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") == 0,
             Message(
                 "The failures are forgotten, so node1 is allowed again. But allowed is not preferred: look at what "
                 "resource-stickiness says about leaving a node where things run well."
@@ -118,7 +111,7 @@ BRING_BACK = TaskExercise(
 
 def has_infinite_stickiness(session: Session) -> bool:
     """Return whether httpd's resource-stickiness is still INFINITY."""
-    return get_meta_attribute(session, "httpd", "resource-stickiness").upper().lstrip("+") in (
+    return predicates.get_meta_attribute(session, "httpd", "resource-stickiness").upper().lstrip("+") in (
         "INFINITY",
         "INF",
         "1000000",
@@ -127,7 +120,7 @@ def has_infinite_stickiness(session: Session) -> bool:
 
 def has_original_threshold(session: Session) -> bool:
     """Return whether httpd's migration-threshold is still 3."""
-    return get_meta_attribute(session, "httpd", "migration-threshold") == "3"
+    return predicates.get_meta_attribute(session, "httpd", "migration-threshold") == "3"
 
 
 THIRD_DEATH = QuizExercise(
@@ -143,7 +136,7 @@ THIRD_DEATH = QuizExercise(
     distractors=(
         Distractor(
             "restarted-in-place",
-            lambda before, after: get_location(before, "httpd"),
+            lambda before, after: predicates.get_location(before, "httpd"),
             Message(
                 "It was restarted in place after the first and the second failure. What does migration-threshold=3 "
                 "say about the third?"
@@ -151,7 +144,7 @@ THIRD_DEATH = QuizExercise(
         ),
         Distractor(
             "other-node-is-fresh",
-            lambda before, after: get_peer(get_location(before, "httpd")),
+            lambda before, after: get_peer(predicates.get_location(before, "httpd")),
             Message(
                 "It would go there, if it were allowed to. A fail count does not heal with time unless "
                 "failure-timeout says so: what is the fail count on that node?"

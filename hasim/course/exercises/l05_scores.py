@@ -2,15 +2,8 @@
 
 from typing import Final
 
+from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    get_location,
-    get_meta_attribute,
-    list_constraints,
-    list_locations,
-    simulate_crash,
-    simulate_crash_and_return,
-)
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
@@ -28,14 +21,14 @@ rsc_defaults resource-stickiness=200
 
 def fails_back(session: Session) -> bool:
     """Return whether db returns to node1 after node1 crashes and rejoins."""
-    return get_location(simulate_crash_and_return(session, "node1"), "db") == "node1"
+    return predicates.get_location(predicates.simulate_crash_and_return(session, "node1"), "db") == "node1"
 
 
 def keeps_others_in_place(session: Session) -> bool:
     """Return whether app and mail keep running where they are when a crashed node rejoins."""
     return all(
-        get_location(simulate_crash(session, node), name)
-        == get_location(simulate_crash_and_return(session, node), name)
+        predicates.get_location(predicates.simulate_crash(session, node), name)
+        == predicates.get_location(predicates.simulate_crash_and_return(session, node), name)
         != NOWHERE
         for node in session.nodes
         for name in ("app", "mail")
@@ -52,10 +45,10 @@ HOME: Final = TaskExercise(
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": CONFIG}),
     goals=(
-        TaskGoal(Message("db runs on node1"), lambda s: get_location(s, "db") == "node1"),
+        TaskGoal(Message("db runs on node1"), lambda s: predicates.get_location(s, "db") == "node1"),
         TaskGoal(
             Message("when node1 dies, db runs elsewhere"),
-            lambda s: bool(list_locations(simulate_crash(s, "node1"), "db")),
+            lambda s: bool(predicates.list_locations(predicates.simulate_crash(s, "node1"), "db")),
         ),
         TaskGoal(Message("when node1 is back, so is db"), fails_back),
         TaskGoal(
@@ -66,7 +59,7 @@ HOME: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "pinned",
-            lambda s: not list_locations(simulate_crash(s, "node1"), "db"),
+            lambda s: not predicates.list_locations(predicates.simulate_crash(s, "node1"), "db"),
             Message(
                 "Now db cannot run without node1: the other nodes are forbidden, not merely less loved. What is the "
                 "difference between a lower score and a negative one?"
@@ -82,7 +75,7 @@ HOME: Final = TaskExercise(
         ),
         Misconception(
             "outbid",
-            lambda s: bool(list_constraints(s, "rsc_location", "db", "node1")) and not fails_back(s),
+            lambda s: bool(predicates.list_constraints(s, "rsc_location", "db", "node1")) and not fails_back(s),
             Message(
                 "There is a wish for node1, but when node1 comes back, the node where db runs bids more. Compare the "
                 "two numbers."
@@ -91,8 +84,8 @@ HOME: Final = TaskExercise(
         Misconception(
             "no-inertia",
             lambda s: (
-                not list_constraints(s, "rsc_location", "db")
-                and get_meta_attribute(s, "db", "resource-stickiness") in ("0", "")
+                not predicates.list_constraints(s, "rsc_location", "db")
+                and predicates.get_meta_attribute(s, "db", "resource-stickiness") in ("0", "")
             ),
             Message(
                 "Without inertia db is free to move, but nothing draws it to node1: at zero everywhere, only the "
@@ -101,7 +94,7 @@ HOME: Final = TaskExercise(
         ),
         Misconception(
             "no-wish",
-            lambda s: not list_constraints(s, "rsc_location", "db"),
+            lambda s: not predicates.list_constraints(s, "rsc_location", "db"),
             Message(
                 "Today db is on node1 by the luck of a tie. Once it has run elsewhere, which number would call it back?"
             ),

@@ -2,16 +2,8 @@
 
 from typing import Final
 
+from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    are_all_online,
-    get_location,
-    get_node_state,
-    get_site_node,
-    list_cli_constraints,
-    list_constraints,
-    simulate_crash,
-)
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import get_peer, kill_httpd
@@ -28,16 +20,16 @@ SET_FINITE_STICKINESS: Final = (
 def is_safely_on_node2(session: Session) -> bool:
     """Return whether the site runs on node2 and survives a crash of either node."""
     return (
-        get_site_node(session) == "node2"
-        and bool(get_site_node(simulate_crash(session, "node2")))
-        and bool(get_site_node(simulate_crash(session, "node1")))
+        predicates.get_site_node(session) == "node2"
+        and bool(predicates.get_site_node(predicates.simulate_crash(session, "node2")))
+        and bool(predicates.get_site_node(predicates.simulate_crash(session, "node1")))
     )
 
 
 def avoids_failback(session: Session) -> bool:
     """Return whether the site stays on node1 after a failover and a cleanup."""
     failed = simulate(session, *kill_httpd("node2", 3), {"at": "node1", "run": "crm resource cleanup web"})
-    return get_site_node(failed) == "node1"
+    return predicates.get_site_node(failed) == "node1"
 
 
 TIDY: Final = TaskExercise(
@@ -53,42 +45,42 @@ TIDY: Final = TaskExercise(
             Message("the site runs on node2 and survives either death"),
             is_safely_on_node2,
         ),
-        TaskGoal(Message("no order is left behind"), lambda s: not list_cli_constraints(s)),
+        TaskGoal(Message("no order is left behind"), lambda s: not predicates.list_cli_constraints(s)),
         TaskGoal(
             Message("after a failover and a cleanup it stays on node1"),
             avoids_failback,
         ),
         TaskGoal(
             Message("both nodes may run things"),
-            are_all_online,
+            predicates.are_all_online,
         ),
     ),
     misconceptions=(
         Misconception(
             "a-ban-stays",
-            lambda s: any(name.startswith("cli-ban-") for name in list_cli_constraints(s)),
+            lambda s: any(name.startswith("cli-ban-") for name in predicates.list_cli_constraints(s)),
             Message("It is there, but node1 is forbidden now. Let node2 die, and see."),
         ),
         Misconception(
             "a-wish-stays",
-            lambda s: any(name.startswith("cli-prefer-") for name in list_cli_constraints(s)),
+            lambda s: any(name.startswith("cli-prefer-") for name in predicates.list_cli_constraints(s)),
             Message(
                 "It is there, and the order that brought it there is there, too. What will it say after the next failover?"
             ),
         ),
         Misconception(
             "a-rule-instead-of-an-action",
-            lambda s: len(list_constraints(s, "rsc_location")) > 1,
+            lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
             Message("You have made a rule for always. Asked for was an action for today."),
         ),
         Misconception(
             "still-on-standby",
-            lambda s: get_node_state(s, "node1") != "online",
+            lambda s: predicates.get_node_state(s, "node1") != "online",
             Message("Halfway: it went because node1 may not run anything. That cannot stay so."),
         ),
         Misconception(
             "not-moved",
-            lambda s: get_location(s, "httpd") == "node1",
+            lambda s: predicates.get_location(s, "httpd") == "node1",
             Message(
                 "The site is still on node1, or has run back to it. What makes a node give up what runs there, without a word "
                 "that stays in the configuration?"
@@ -117,12 +109,12 @@ WEEKEND: Final = QuizExercise(
     distractors=(
         Distractor(
             "the-last-node-is-allowed",
-            lambda before, after: get_location(before, "httpd"),
+            lambda before, after: predicates.get_location(before, "httpd"),
             Message("It is the only node left, and healthy. What did the tool warn about when the ban was made?"),
         ),
         Distractor(
             "it-stays-where-it-was-sent",
-            lambda before, after: get_peer(get_location(before, "httpd")),
+            lambda before, after: get_peer(predicates.get_location(before, "httpd")),
             Message("That node has no power."),
         ),
     ),

@@ -6,56 +6,26 @@ import re
 from collections.abc import Callable, Iterator
 
 from hasim.linux.execution_budget import enter_nested
+from hasim.linux.shell import syntax_tree, word_parser
 from hasim.linux.shell.conditions import BINARY, UNARY
-from hasim.linux.shell.syntax_tree import (
-    AndOrList,
-    ArithmeticCommand,
-    ArithmeticForLoop,
-    CaseCommand,
-    Command,
-    CommandGroup,
-    CommandList,
-    CompoundCondition,
-    Condition,
-    ConditionalCommand,
-    ForLoop,
-    FunctionDefinition,
-    IfCommand,
-    LiteralText,
-    Pipeline,
-    Redirect,
-    SimpleCommand,
-    SimpleCondition,
-    VariableAssignment,
-    WhileLoop,
-    Word,
-)
 from hasim.linux.shell.tokens import REDIRECTIONS, ShellTokenReader
-from hasim.linux.shell.word_parser import (
-    Parse,
-    ShellSyntaxError,
-    UnsupportedSyntaxError,
-    WordReader,
-    find_arithmetic_end,
-    make_unmatched_error,
-)
 
 
 class ConditionParser(ShellTokenReader):
     """A recursive-descent parser for conditions."""
 
-    def parse_or(self) -> Condition:
+    def parse_or(self) -> syntax_tree.Condition:
         """Parse a whole condition: parts joined by ``||``."""
         parts = [self._both()]
         while self._operator("||"):
             parts.append(self._both())
-        return parts[0] if len(parts) == 1 else CompoundCondition("||", tuple(parts))
+        return parts[0] if len(parts) == 1 else syntax_tree.CompoundCondition("||", tuple(parts))
 
-    def _both(self) -> Condition:
+    def _both(self) -> syntax_tree.Condition:
         parts = [self._negation()]
         while self._operator("&&"):
             parts.append(self._negation())
-        return parts[0] if len(parts) == 1 else CompoundCondition("&&", tuple(parts))
+        return parts[0] if len(parts) == 1 else syntax_tree.CompoundCondition("&&", tuple(parts))
 
     def _operator(self, text: str) -> bool:
         matched = self.token.word is None and self.token.text == text
@@ -64,14 +34,14 @@ class ConditionParser(ShellTokenReader):
             self._skip_newlines()
         return matched
 
-    def _negation(self) -> Condition:
+    def _negation(self) -> syntax_tree.Condition:
         with enter_nested():
             return self._one()
 
-    def _one(self) -> Condition:
+    def _one(self) -> syntax_tree.Condition:
         if self.token.reserved == "!":
             self.advance()
-            return CompoundCondition("!", (self._negation(),))
+            return syntax_tree.CompoundCondition("!", (self._negation(),))
         if self._operator("("):
             inner = self.parse_or()
             if not self._operator(")"):
@@ -79,72 +49,72 @@ class ConditionParser(ShellTokenReader):
             return inner
         return self._primary()
 
-    def _primary(self) -> Condition:
+    def _primary(self) -> syntax_tree.Condition:
         first = self._operand()
         operator = _plain(first)
         if operator in UNARY and self.token.word is not None and self.token.text != "]]":
-            return SimpleCondition(operator, (self._operand(),))
+            return syntax_tree.SimpleCondition(operator, (self._operand(),))
         text = self.token.text
         if text == "=~":
-            return SimpleCondition("=~", (first, self._expression_word()))
+            return syntax_tree.SimpleCondition("=~", (first, self._expression_word()))
         if text in BINARY:
             self.advance()
-            return SimpleCondition(text, (first, self._operand()))
-        return SimpleCondition("", (first,))
+            return syntax_tree.SimpleCondition(text, (first, self._operand()))
+        return syntax_tree.SimpleCondition("", (first,))
 
-    def _operand(self) -> Word:
+    def _operand(self) -> syntax_tree.Word:
         word = self.token.word
         if word is None or self.token.text == "]]":
             raise self.make_syntax_error()
         self.advance()
         return word
 
-    def _expression_word(self) -> Word:
+    def _expression_word(self) -> syntax_tree.Word:
         """Read the regular expression after ``=~``, in which parentheses and ``|`` are not operators of the shell."""
         self._skip_blanks()
-        reader = WordReader(self.text, self.place, self.parse)
+        reader = word_parser.WordReader(self.text, self.place, self.parse)
         word = reader.read_word(frozenset(" \t\n"))
         self.place = reader.place
         self.token = self._next()
         return word
 
 
-def _plain(word: Word) -> str:
+def _plain(word: syntax_tree.Word) -> str:
     """Return a word's text if it is one unquoted literal, else ""."""
     part = word[0] if len(word) == 1 else None
-    return part.text if isinstance(part, LiteralText) and not part.quoted else ""
+    return part.text if isinstance(part, syntax_tree.LiteralText) and not part.quoted else ""
 
 
 _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=")
 
 
-def parse(text: str) -> CommandList:
+def parse(text: str) -> syntax_tree.CommandList:
     """Parse one or more lines into a tree; raise ShellSyntaxError with bash's message."""
     return _parse(text, 0, False)[0]
 
 
-def parse_lines(text: str) -> Iterator[CommandList]:
+def parse_lines(text: str) -> Iterator[syntax_tree.CommandList]:
     """Parse the lines of a text one at a time, so that those before a syntax error can be run."""
     parser = _Parser(text, _parse, 0)
     while parser.skip_blank_lines():
         yield parser.parse_sequence(frozenset({"\n"}))
 
 
-def _parse(text: str, place: int, inside: bool) -> tuple[CommandList, int]:
+def _parse(text: str, place: int, inside: bool) -> tuple[syntax_tree.CommandList, int]:
     """See :data:`hasim.linux.shell.word_parser.Parse`."""
     parser = _Parser(text, _parse, place)
     with enter_nested():
         tree = parser.parse_sequence(frozenset({")"} if inside else ()))
     token = parser.token
     if inside and not token.text:
-        raise make_unmatched_error(")")
+        raise word_parser.make_unmatched_error(")")
     if (token.text and not inside) or token.word is not None:
         raise parser.make_syntax_error()
     return tree, parser.place + sum(length for place, length in parser.cuts if place < parser.place)
 
 
 class _Parser(ConditionParser):
-    def __init__(self, text: str, parse: Parse, place: int) -> None:
+    def __init__(self, text: str, parse: word_parser.Parse, place: int) -> None:
         self.cuts: list[tuple[int, int]] = []
         """The places in the text from which here-documents were cut out, with their lengths."""
         super().__init__(text, parse, place)
@@ -154,9 +124,9 @@ class _Parser(ConditionParser):
         self._skip_newlines()
         return bool(self.token.text) or self.token.word is not None
 
-    def parse_sequence(self, ends: frozenset[str]) -> CommandList:
+    def parse_sequence(self, ends: frozenset[str]) -> syntax_tree.CommandList:
         """Parse lists up to a reserved word or operator in ``ends``, or up to the end of the text."""
-        items: list[AndOrList] = []
+        items: list[syntax_tree.AndOrList] = []
         background: set[int] = set()
         if "\n" not in ends:
             self._skip_newlines()
@@ -170,7 +140,7 @@ class _Parser(ConditionParser):
                     self._skip_newlines()
             elif not self._at_end(ends):
                 raise self.make_syntax_error()
-        return CommandList(tuple(items), frozenset(background))
+        return syntax_tree.CommandList(tuple(items), frozenset(background))
 
     def _at_end(self, ends: frozenset[str]) -> bool:
         token = self.token
@@ -178,16 +148,16 @@ class _Parser(ConditionParser):
             return token.text == "" or token.text in ends
         return token.reserved in ends
 
-    def _and_or(self) -> AndOrList:
+    def _and_or(self) -> syntax_tree.AndOrList:
         first = self._pipeline()
-        rest: list[tuple[str, Pipeline]] = []
+        rest: list[tuple[str, syntax_tree.Pipeline]] = []
         while self.token.word is None and self.token.text in ("&&", "||"):
             operator = self.advance().text
             self._skip_newlines()
             rest.append((operator, self._pipeline()))
-        return AndOrList(first, tuple(rest))
+        return syntax_tree.AndOrList(first, tuple(rest))
 
-    def _pipeline(self) -> Pipeline:
+    def _pipeline(self) -> syntax_tree.Pipeline:
         negated, timed = False, ""
         while self.token.reserved in ("!", "time"):
             if self.advance().text == "!":
@@ -199,23 +169,23 @@ class _Parser(ConditionParser):
             if self.token.text == "--":
                 self.advance()
         if timed and self.token.word is None and self.token.text in ("", ";", "\n"):
-            return Pipeline((), negated, timed=timed)
+            return syntax_tree.Pipeline((), negated, timed=timed)
         commands, errors = [self._command()], []
         while self.token.word is None and self.token.text in ("|", "|&"):
             errors.append(self.advance().text == "|&")
             self._skip_newlines()
             commands.append(self._command())
-        return Pipeline(tuple(commands), negated, (*errors, False), timed)
+        return syntax_tree.Pipeline(tuple(commands), negated, (*errors, False), timed)
 
     # -- commands ----------------------------------------------------------------------------------------------
 
-    def _command(self) -> Command:
+    def _command(self) -> syntax_tree.Command:
         with enter_nested():
             return self._any_command()
 
-    def _any_command(self) -> Command:
+    def _any_command(self) -> syntax_tree.Command:
         token = self.token
-        compound: dict[str, Callable[[], Command]] = {
+        compound: dict[str, Callable[[], syntax_tree.Command]] = {
             "if": self._if,
             "for": self._for,
             "while": self._while,
@@ -229,18 +199,18 @@ class _Parser(ConditionParser):
         if token.reserved == "function":
             return self._function_word()
         if token.word is None and token.text == "(" and self.text.startswith("((", token.start):
-            if (end := find_arithmetic_end(self.text, token.start + 2)) is not None:
-                return ArithmeticCommand(self._arithmetic(token.start + 2, end), self._redirects())
+            if (end := word_parser.find_arithmetic_end(self.text, token.start + 2)) is not None:
+                return syntax_tree.ArithmeticCommand(self._arithmetic(token.start + 2, end), self._redirects())
         if token.reserved == "{" or (token.word is None and token.text == "("):
             return self._group()
         if token.reserved not in ("", "time") or (token.word is None and token.text not in REDIRECTIONS):
             raise self.make_syntax_error()
         return self._simple()
 
-    def _simple(self) -> Command:
-        assignments: list[VariableAssignment] = []
-        words: list[Word] = []
-        redirects: list[Redirect] = []
+    def _simple(self) -> syntax_tree.Command:
+        assignments: list[syntax_tree.VariableAssignment] = []
+        words: list[syntax_tree.Word] = []
+        redirects: list[syntax_tree.Redirect] = []
         while True:
             if self.token.word is None:
                 if self.token.text == "(":
@@ -257,52 +227,54 @@ class _Parser(ConditionParser):
                 words.append(self.token.word)
                 self.advance()
         bodies = tuple(self._finished(redirect) for redirect in redirects)
-        return SimpleCommand(tuple(assignments), tuple(words), bodies)
+        return syntax_tree.SimpleCommand(tuple(assignments), tuple(words), bodies)
 
-    def _refuse_parenthesis(self, words: list[Word], assignments: list[VariableAssignment]) -> None:
+    def _refuse_parenthesis(
+        self, words: list[syntax_tree.Word], assignments: list[syntax_tree.VariableAssignment]
+    ) -> None:
         """Refuse ``name=(...)``, since arrays are not simulated."""
         if assignments and not words and self.text[self.token.start - 1] == "=":
-            raise UnsupportedSyntaxError("arrays")
+            raise word_parser.UnsupportedSyntaxError("arrays")
 
-    def _arithmetic(self, start: int, end: int) -> Word:
+    def _arithmetic(self, start: int, end: int) -> syntax_tree.Word:
         """Read the expression between ``((`` and ``))`` and continue after it."""
         self.place = end + 2
-        word = WordReader(self.text[start:end], 0, self.parse).read_document()
+        word = word_parser.WordReader(self.text[start:end], 0, self.parse).read_document()
         self.token = self._next()
         return word
 
-    def _redirect(self) -> Redirect:
+    def _redirect(self) -> syntax_tree.Redirect:
         token = self.advance()
         if token.text in ("<", ">") and self.token.text == "(" and self.token.word is None:
-            raise UnsupportedSyntaxError("process substitution")
+            raise word_parser.UnsupportedSyntaxError("process substitution")
         operator, target = token.text, self.token
         if target.word is None:
             raise (
                 self.make_syntax_error()
                 if target.text
-                else ShellSyntaxError("syntax error near unexpected token `newline'")
+                else word_parser.ShellSyntaxError("syntax error near unexpected token `newline'")
             )
         fd = token.fd if token.fd is not None else (0 if operator.startswith("<") else 1)
         if operator in ("<<", "<<-"):
             self.numbers += 1
-            literal = any(isinstance(part, LiteralText) and part.quoted for part in target.word)
-            delimiter = "".join(part.text for part in target.word if isinstance(part, LiteralText))
+            literal = any(isinstance(part, syntax_tree.LiteralText) and part.quoted for part in target.word)
+            delimiter = "".join(part.text for part in target.word if isinstance(part, syntax_tree.LiteralText))
             self.documents.append((self.numbers, delimiter, operator == "<<-", literal))
-            redirect = Redirect(fd, "<<", (LiteralText(str(self.numbers)),))
+            redirect = syntax_tree.Redirect(fd, "<<", (syntax_tree.LiteralText(str(self.numbers)),))
         else:
-            redirect = Redirect(fd, operator, target.word)
+            redirect = syntax_tree.Redirect(fd, operator, target.word)
         self.advance()
         return redirect
 
-    def _finished(self, redirect: Redirect) -> Redirect:
+    def _finished(self, redirect: syntax_tree.Redirect) -> syntax_tree.Redirect:
         """Attach the here-document, if any, to a redirection."""
         if redirect.operator != "<<":
             return redirect
         part = redirect.target[0]
-        number = int(part.text) if isinstance(part, LiteralText) else 0
+        number = int(part.text) if isinstance(part, syntax_tree.LiteralText) else 0
         if number not in self.bodies:
             self._read_ahead()
-        return Redirect(redirect.fd, "<<", self.bodies[number])
+        return syntax_tree.Redirect(redirect.fd, "<<", self.bodies[number])
 
     def _read_ahead(self) -> None:
         """Cut the here-documents out of the text after the current line, the rest of which is still to be parsed."""
@@ -315,50 +287,50 @@ class _Parser(ConditionParser):
         self.text = self.text[: end + 1] + self.text[self.place :]
         self.place = kept
 
-    def _function(self, word: Word) -> Command:
+    def _function(self, word: syntax_tree.Word) -> syntax_tree.Command:
         self.advance()
         if self.token.text != ")":
             raise self.make_syntax_error()
         self.advance()
         self._skip_newlines()
-        name = "".join(part.text for part in word if isinstance(part, LiteralText))
-        return FunctionDefinition(name, self._command())
+        name = "".join(part.text for part in word if isinstance(part, syntax_tree.LiteralText))
+        return syntax_tree.FunctionDefinition(name, self._command())
 
-    def _function_word(self) -> Command:
+    def _function_word(self) -> syntax_tree.Command:
         self.advance()
         name = self.advance().text
         if self.token.text == "(":
             self.advance()
             self.advance()
         self._skip_newlines()
-        return FunctionDefinition(name, self._command())
+        return syntax_tree.FunctionDefinition(name, self._command())
 
-    def _conditional(self) -> ConditionalCommand:
+    def _conditional(self) -> syntax_tree.ConditionalCommand:
         self.advance()
         condition = self.parse_or()
         if self.token.text != "]]":
             raise self.make_syntax_error()
         self.advance()
-        return ConditionalCommand(condition, self._redirects())
+        return syntax_tree.ConditionalCommand(condition, self._redirects())
 
-    def _redirects(self) -> tuple[Redirect, ...]:
+    def _redirects(self) -> tuple[syntax_tree.Redirect, ...]:
         redirects = []
         while self.token.word is None and self.token.text in REDIRECTIONS:
             redirects.append(self._redirect())
         return tuple(self._finished(redirect) for redirect in redirects)
 
-    def _group(self) -> CommandGroup:
+    def _group(self) -> syntax_tree.CommandGroup:
         opening = self.advance()
         subshell = opening.text == "("
         body = self.parse_sequence(frozenset({")" if subshell else "}"}))
         if not body.items or (subshell and self.token.text != ")") or (not subshell and self.token.reserved != "}"):
             raise self.make_syntax_error()
         self.advance()
-        return CommandGroup(body, subshell, self._redirects())
+        return syntax_tree.CommandGroup(body, subshell, self._redirects())
 
-    def _if(self) -> IfCommand:
-        clauses: list[tuple[CommandList, CommandList]] = []
-        otherwise = CommandList()
+    def _if(self) -> syntax_tree.IfCommand:
+        clauses: list[tuple[syntax_tree.CommandList, syntax_tree.CommandList]] = []
+        otherwise = syntax_tree.CommandList()
         while self.token.reserved in ("if", "elif"):
             self.advance()
             condition = self._body("then")
@@ -368,41 +340,41 @@ class _Parser(ConditionParser):
             self.advance()
             otherwise = self._body("fi")
         self._expect("fi")
-        return IfCommand(tuple(clauses), otherwise, self._redirects())
+        return syntax_tree.IfCommand(tuple(clauses), otherwise, self._redirects())
 
-    def _body(self, *ends: str) -> CommandList:
+    def _body(self, *ends: str) -> syntax_tree.CommandList:
         body = self.parse_sequence(frozenset(ends))
         if not body.items:
             raise self.make_syntax_error()
         return body
 
-    def _loop(self) -> CommandList:
+    def _loop(self) -> syntax_tree.CommandList:
         self._expect("do")
         body = self._body("done")
         self._expect("done")
         return body
 
-    def _counting(self) -> ArithmeticForLoop:
+    def _counting(self) -> syntax_tree.ArithmeticForLoop:
         start = self.token.start + 2
-        end = find_arithmetic_end(self.text, start)
+        end = word_parser.find_arithmetic_end(self.text, start)
         pieces = self.text[start:end].split(";") if end is not None else []
         if end is None or len(pieces) != 3:
             raise self.make_syntax_error()
         self._arithmetic(start, end)
         self._skip_separators()
-        words = [WordReader(piece, 0, self.parse).read_document() for piece in pieces]
-        return ArithmeticForLoop(words[0], words[1], words[2], self._loop(), self._redirects())
+        words = [word_parser.WordReader(piece, 0, self.parse).read_document() for piece in pieces]
+        return syntax_tree.ArithmeticForLoop(words[0], words[1], words[2], self._loop(), self._redirects())
 
     def _skip_separators(self) -> None:
         while self.token.word is None and self.token.text in (";", "\n"):
             self.advance()
 
-    def _for(self) -> ForLoop | ArithmeticForLoop:
+    def _for(self) -> syntax_tree.ForLoop | syntax_tree.ArithmeticForLoop:
         self.advance()
         if self.token.word is None and self.text.startswith("((", self.token.start):
             return self._counting()
         name = self.advance().text
-        words: list[Word] | None = None
+        words: list[syntax_tree.Word] | None = None
         self._skip_newlines()
         if self.token.reserved == "in":
             self.advance()
@@ -411,14 +383,14 @@ class _Parser(ConditionParser):
                 words.append(self.token.word)
                 self.advance()
         self._skip_separators()
-        return ForLoop(name, None if words is None else tuple(words), self._loop(), self._redirects())
+        return syntax_tree.ForLoop(name, None if words is None else tuple(words), self._loop(), self._redirects())
 
-    def _while(self) -> WhileLoop:
+    def _while(self) -> syntax_tree.WhileLoop:
         until = self.advance().reserved == "until"
         condition = self._body("do")
-        return WhileLoop(condition, self._loop(), until, self._redirects())
+        return syntax_tree.WhileLoop(condition, self._loop(), until, self._redirects())
 
-    def _case(self) -> CaseCommand:
+    def _case(self) -> syntax_tree.CaseCommand:
         self.advance()
         subject = self.advance().word
         if subject is None:
@@ -430,12 +402,12 @@ class _Parser(ConditionParser):
         while self.token.reserved != "esac":
             clauses.append(self._clause())
         self.advance()
-        return CaseCommand(subject, tuple(clauses), self._redirects())
+        return syntax_tree.CaseCommand(subject, tuple(clauses), self._redirects())
 
-    def _clause(self) -> tuple[tuple[Word, ...], CommandList]:
+    def _clause(self) -> tuple[tuple[syntax_tree.Word, ...], syntax_tree.CommandList]:
         if self.token.text == "(" and self.token.word is None:
             self.advance()
-        patterns: list[Word] = []
+        patterns: list[syntax_tree.Word] = []
         while self.token.word is not None:
             patterns.append(self.token.word)
             self.advance()
@@ -452,13 +424,13 @@ class _Parser(ConditionParser):
         return tuple(patterns), body
 
 
-def _assignment(word: Word) -> VariableAssignment | None:
+def _assignment(word: syntax_tree.Word) -> syntax_tree.VariableAssignment | None:
     first = word[0] if word else None
-    if not isinstance(first, LiteralText) or first.quoted:
+    if not isinstance(first, syntax_tree.LiteralText) or first.quoted:
         return None
     match = _ASSIGNMENT.match(first.text)
     if match is None:
         return None
     rest = first.text[match.end() :]
-    value: Word = (LiteralText(rest), *word[1:]) if rest else word[1:]
-    return VariableAssignment(match[1], value, bool(match[2]))
+    value: syntax_tree.Word = (syntax_tree.LiteralText(rest), *word[1:]) if rest else word[1:]
+    return syntax_tree.VariableAssignment(match[1], value, bool(match[2]))

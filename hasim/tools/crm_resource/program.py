@@ -8,18 +8,10 @@ from dataclasses import replace
 from hasim.cib import Cib, Dialect
 from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.crm_resource import query
+from hasim.tools.crm_resource import invocation, query
 from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh
 from hasim.tools.crm_resource.constraints import show_constraints
 from hasim.tools.crm_resource.digests import show_digests
-from hasim.tools.crm_resource.invocation import (
-    COMMANDS_WITH_OPERANDS,
-    USAGE,
-    Invocation,
-    ToolError,
-    list_active_nodes,
-    reject_operands,
-)
 from hasim.tools.crm_resource.move import ban, clear, move
 from hasim.tools.crm_resource.parameter import (
     delete_parameter,
@@ -36,7 +28,7 @@ from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, ToolSpec, tool
 from hasim.tools.working_set import unpack_working_set
 
 _VALUE, _MAYBE = OptionArity.VALUE, OptionArity.MAYBE
-COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
+COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     (Option("list-standards", "", "list-standards", help="list the standards of agents"), query.list_standards),
     (
         Option("list-ocf-providers", "", "list-ocf-providers", help="list the providers of OCF agents"),
@@ -160,8 +152,8 @@ def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
     command = commands[-1] if commands else "list"
     try:
         _reject_conflicts(parsed, command)
-        return _HANDLERS[command](Invocation(context, parsed))
-    except ToolError as error:
+        return _HANDLERS[command](invocation.Invocation(context, parsed))
+    except invocation.ToolError as error:
         return context.fail(error.lines, error.status)
     except NotConnectedError as error:
         return _report_not_connected(context, error)
@@ -170,15 +162,15 @@ def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
 def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
     """Raise ToolError for options that exclude each other."""
     if not all(all(word.partition("=")) for word in parsed.get_all("option")):
-        raise ToolError("crm_resource: Error parsing option --option", USAGE)
-    if command not in COMMANDS_WITH_OPERANDS:
-        reject_operands(parsed)
+        raise invocation.ToolError("crm_resource: Error parsing option --option", invocation.USAGE)
+    if command not in invocation.COMMANDS_WITH_OPERANDS:
+        invocation.reject_operands(parsed)
     if "expired" in parsed and command != "clear":
-        raise ToolError("crm_resource: --expired requires --clear or -U", USAGE)
+        raise invocation.ToolError("crm_resource: --expired requires --clear or -U", invocation.USAGE)
     described = any(name in parsed for name in CONFIGURATION)
-    if described and "resource" not in parsed and command not in COMMANDS_WITH_OPERANDS:
+    if described and "resource" not in parsed and command not in invocation.COMMANDS_WITH_OPERANDS:
         only = "--class, --agent, and --provider can only be used with --validate and --force-*"
-        raise ToolError(f"crm_resource: {only}", USAGE)
+        raise invocation.ToolError(f"crm_resource: {only}", invocation.USAGE)
 
 
 def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> int:
@@ -194,4 +186,4 @@ def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> 
 def find_active_nodes(cib: Cib, resource_id: str, now: int, dialect: Dialect = Dialect.V2_1) -> list[str]:
     """Return the names of the nodes where a resource is active; empty also for an unknown resource."""
     resource = unpack_working_set(cib, now, dialect).resource(resource_id)
-    return [node.name for node in list_active_nodes(resource)] if resource is not None else []
+    return [node.name for node in invocation.list_active_nodes(resource)] if resource is not None else []

@@ -23,16 +23,9 @@ from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import VersionPolicy
 from hasim.pacemaker.simulate.injection import UnknownNodeError, inject
 from hasim.pacemaker.simulate.transition import OperationSpec, simulate_transition
+from hasim.tools.crm_simulate import text_output
 from hasim.tools.crm_simulate.graph_output import render_transition_dot, render_transition_xml
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
-from hasim.tools.crm_simulate.text_output import (
-    StatusSections,
-    build_score_element,
-    collect_score_rows,
-    format_score_row,
-    format_status,
-    format_steps,
-)
 from hasim.tools.crm_simulate.xml_output import (
     build_actions_element,
     build_modifications_element,
@@ -198,12 +191,12 @@ class _Simulation:
         self._print_status("Current cluster status", cluster, pending=True, spaced=spaced)
 
     def _print_status(self, title: str, cluster: WorkingSet, *, pending: bool, spaced: bool) -> None:
-        shown = StatusSections(
+        shown = text_output.StatusSections(
             pending=pending,
             attributes=self.options.has("show-attrs"),
             failures=self.options.has("show-failcounts"),
         )
-        lines = format_status(cluster, shown, self.context.format_ctime)
+        lines = text_output.format_status(cluster, shown, self.context.format_ctime)
         self._print([*([""] if spaced else []), f"{title}:", *lines])
         name = "cluster_status" if pending else "revised_cluster_status"
         self.content.append(build_status_element(name, cluster, shown, self.context))
@@ -245,10 +238,10 @@ class _Simulation:
         scores, utilization = self.options.has("show-scores"), self.options.has("show-utilization")
         if not scores and not utilization:
             return
-        rows = list(collect_score_rows(decision, scores=scores, utilization=utilization))
-        lines = [format_score_row(row) for row in rows]
+        rows = list(text_output.collect_score_rows(decision, scores=scores, utilization=utilization))
+        lines = [text_output.format_score_row(row) for row in rows]
         name = "utilizations" if not scores else "allocations_utilizations" if utilization else "allocations"
-        self.content.append(Element(name, {}, tuple(build_score_element(row) for row in rows)))
+        self.content.append(Element(name, {}, tuple(text_output.build_score_element(row) for row in rows)))
         if self.quiet:
             self.context.out("".join(f"{line}\n" for line in ["", *lines]))
             return
@@ -269,7 +262,7 @@ class _Simulation:
             feature_set=self.cib.root.get("crm_feature_set") or "",
         )
         self._print(["", "Executing Cluster Transition:"])
-        for line, is_item in format_steps(played.steps):
+        for line, is_item in text_output.format_steps(played.steps):
             self._print([f"  * {line}" if is_item else line])
         self.content.append(build_steps_element(played.steps))
         if not played.complete:

@@ -9,14 +9,7 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.cib_file import CibFile
-from hasim.tools.pcs.command_registry import (
-    NOT_MODELLED,
-    NOUNS,
-    PcsCommand,
-    find_command,
-    format_main_usage,
-    format_usage,
-)
+from hasim.tools.pcs import command_registry
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.options import find_negative_numbers, split_options
@@ -37,7 +30,7 @@ def pcs(context: ProgramContext, arguments: list[str]) -> int:
     try:
         options, words = split_options(arguments)
     except getopt.GetoptError as error:
-        context.err(f"Error: {error}\n{format_main_usage()}\n")
+        context.err(f"Error: {error}\n{command_registry.format_main_usage()}\n")
         return 1
     except PcsError as failure:
         return context.fail(f"Error: {failure}")
@@ -50,17 +43,17 @@ def pcs(context: ProgramContext, arguments: list[str]) -> int:
 
 
 def _show_help(context: ProgramContext, words: list[str]) -> int:
-    if words and words[0] in NOUNS:
-        context.out(format_usage([word for word in words if word != "help"]) + "\n")
+    if words and words[0] in command_registry.NOUNS:
+        context.out(command_registry.format_usage([word for word in words if word != "help"]) + "\n")
     else:
-        context.out(format_main_usage() + "\n")
+        context.out(command_registry.format_main_usage() + "\n")
     return 0
 
 
 def _run_on_target(context: ProgramContext, options: dict[str, str], words: list[str]) -> int:
     """Run a command on the cluster, or on the CIB file that `-f` names."""
     name = options.get("-f")
-    if name is None or not words or words[0] not in NOUNS:
+    if name is None or not words or words[0] not in command_registry.NOUNS:
         return _dispatch(context, options, words)
     path = context.resolve_path(name)
     try:
@@ -76,11 +69,11 @@ def _run_on_target(context: ProgramContext, options: dict[str, str], words: list
 
 def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]) -> int:
     """Find and run the command, and print the error that ends it."""
-    if words and words[0] in NOT_MODELLED:
+    if words and words[0] in command_registry.NOT_MODELLED:
         raise Unsupported(f"pcs {words[0]}")
-    command, rest = find_command(words)
+    command, rest = command_registry.find_command(words)
     if command is None:
-        text = format_usage(rest) if rest else format_main_usage()
+        text = command_registry.format_usage(rest) if rest else command_registry.format_main_usage()
         return context.fail(text)
     if rest[:1] == ["help"]:
         return _show_help(context, list(command.path))
@@ -99,7 +92,7 @@ def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]
     return 0
 
 
-def _check_options(command: PcsCommand, options: dict[str, str]) -> None:
+def _check_options(command: command_registry.PcsCommand, options: dict[str, str]) -> None:
     """Raise PcsError if an option was given that the command does not accept."""
     always = ("--debug", "--request-timeout", "--corosync_conf")
     unknown = sorted(name for name in options if name not in (*command.options, *always))
@@ -111,12 +104,12 @@ def _check_options(command: PcsCommand, options: dict[str, str]) -> None:
         )
 
 
-def _report_usage_error(context: ProgramContext, command: PcsCommand, fault: PcsUsageError) -> int:
+def _report_usage_error(context: ProgramContext, command: command_registry.PcsCommand, fault: PcsUsageError) -> int:
     """Print why the words of a command are wrong, or its usage; return the exit status."""
     if fault.message:
         context.err(f"Error: {fault.message}\n")
     if fault.hint:
         context.err(f"Hint: {fault.hint}\n")
     if not fault.message or fault.both:
-        context.err(format_usage([word for word in command.path if word != "*"]) + "\n")
+        context.err(command_registry.format_usage([word for word in command.path if word != "*"]) + "\n")
     return 1

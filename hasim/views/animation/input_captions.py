@@ -11,16 +11,8 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
-from hasim.pacemaker import World
+from hasim.pacemaker import World, records
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.records import (
-    FaultRecord,
-    FenceSuccessRecord,
-    KillRecord,
-    MembershipRecord,
-    PanicRecord,
-    WatchdogRecord,
-)
 from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.steps import Step
 from hasim.tools.equivalents import changes
@@ -52,7 +44,7 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
     yield from _caption_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
-    died = {record.node for record in step.records if isinstance(record, KillRecord) and record.pid is None}
+    died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
     for name in after.nodes:
         if before.machines[name] is not after.machines[name]:
             yield from _caption_machine(name, before.machines[name], after.machines[name], make)
@@ -93,14 +85,16 @@ def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -
     forced = {
         record.node
         for record in step.records
-        if isinstance(record, FaultRecord | FenceSuccessRecord | PanicRecord | WatchdogRecord)
+        if isinstance(
+            record, records.FaultRecord | records.FenceSuccessRecord | records.PanicRecord | records.WatchdogRecord
+        )
     }
     for name, new in step.world.machines.items():
         old = before.machines[name]
         if name in forced or not old.on or (new.on and new.booted == old.booted):
             continue
         left_index = next(
-            (i for i, r in enumerate(step.records) if isinstance(r, MembershipRecord) and name in r.left), None
+            (i for i, r in enumerate(step.records) if isinstance(r, records.MembershipRecord) and name in r.left), None
         )
         key = "machine.off" if new.power == "off" else "machine.restarted"
         if left_index is None:

@@ -6,32 +6,22 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from hasim.i18n import format_list, join_sentences, translate
+from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
-from hasim.views.cluster import (
-    ABSENT_STATES,
-    CLONE,
-    FENCE,
-    MEMBER_STATES,
-    ClientView,
-    ClusterView,
-    HostView,
-    InstanceView,
-    NodeView,
-    ResourceView,
-    Selection,
-)
 from hasim.views.connectivity import find_broken_links, group_connected_nodes
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
 
 
-def describe_outage(view: ClusterView, lang: str) -> str:
+def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
     if view.client is None or view.client.served:
         return ""
-    down = [resource for resource in view.inactive if resource.kind not in (CLONE, FENCE)]
+    down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
     symptom = translate(f"film.visitors.{view.client.result}", lang)
     if not down:
-        undetected = any(item.state == "dead" and item.node.display_state in MEMBER_STATES for item in view.instances)
+        undetected = any(
+            item.state == "dead" and item.node.display_state in cluster.MEMBER_STATES for item in view.instances
+        )
         return join_sentences([symptom, translate("film.unnoticed", lang) if undetected else ""], lang)
     reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
     reason = next(filter(None, reasons.values()), "")
@@ -44,11 +34,11 @@ def describe_outage(view: ClusterView, lang: str) -> str:
     )
 
 
-def explain_inactive(view: ClusterView, resource: ResourceView, lang: str) -> str:
+def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> str:
     """Explain why no node can run a resource, or return "" unless the view shows a reason for every node."""
     reasons: dict[str, list[str]] = {}
     for node in view.nodes:
-        if node.state in ABSENT_STATES:
+        if node.state in cluster.ABSENT_STATES:
             key = "absent"
         elif node.state == "standby":
             key = "standby"
@@ -75,7 +65,9 @@ _CSS_CLASSES: Final = {
 }
 
 
-def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView] = ()) -> dict[str, Any]:
+def serialize_view(
+    view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()
+) -> dict[str, Any]:
     """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
     timestamp = {"time": view.time, "clock": view.clock}
     if not (view.nodes or view.has_status):
@@ -92,7 +84,9 @@ def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView]
     }
 
 
-def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[InstanceView], lang: str) -> dict[str, Any]:
+def _serialize_node(
+    view: cluster.ClusterView, node: cluster.NodeView, stopped: Sequence[cluster.InstanceView], lang: str
+) -> dict[str, Any]:
     resources = [_serialize_instance(instance, lang) for instance in view.instances if instance.node is node]
     resources += [
         _serialize_instance(instance, lang) | {"css_class": "stopped", "note": ""}
@@ -109,16 +103,16 @@ def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[Instanc
         "dc": node.dc,
         "quorate": node.quorate,
         "partition": node.partition,
-        "selection": str(Selection("node", (node.name,))),
+        "selection": str(cluster.Selection("node", (node.name,))),
         "resources": resources,
         "restrictions": [
-            {"id": name, "note": note, "selection": str(Selection("resource", (name, node.name)))}
+            {"id": name, "note": note, "selection": str(cluster.Selection("resource", (name, node.name)))}
             for name, note in list_restrictions(view, node.name, lang)
         ],
     }
 
 
-def _serialize_instance(instance: InstanceView, lang: str) -> dict[str, Any]:
+def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, Any]:
     return {
         "id": instance.resource.id,
         "key": instance.key,
@@ -127,30 +121,30 @@ def _serialize_instance(instance: InstanceView, lang: str) -> dict[str, Any]:
         "css_class": _CSS_CLASSES[instance.state],
         "untracked": instance.state == "untracked",
         "note": label_instance(instance, lang),
-        "selection": str(Selection("resource", (instance.resource.id, instance.node.name))),
+        "selection": str(cluster.Selection("resource", (instance.resource.id, instance.node.name))),
     }
 
 
-def _serialize_inactive(view: ClusterView, resource: ResourceView, lang: str) -> dict[str, Any]:
+def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> dict[str, Any]:
     return {
         "id": resource.id,
         "kind": resource.kind,
         "reason": explain_inactive(view, resource, lang),
-        "selection": str(Selection("resource", (resource.id,))),
+        "selection": str(cluster.Selection("resource", (resource.id,))),
     }
 
 
-def _serialize_host(host: HostView) -> dict[str, Any]:
+def _serialize_host(host: cluster.HostView) -> dict[str, Any]:
     return {
         "name": host.name,
         "gateway": host.gateway,
         "down": host.down,
         "unreachable_from": list(host.unreachable_from),
-        "selection": str(Selection("host", (host.name,))),
+        "selection": str(cluster.Selection("host", (host.name,))),
     }
 
 
-def _serialize_client(client: ClientView, lang: str) -> dict[str, Any]:
+def _serialize_client(client: cluster.ClientView, lang: str) -> dict[str, Any]:
     return {
         "address": client.address,
         "served": client.served,

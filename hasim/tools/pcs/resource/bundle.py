@@ -15,14 +15,7 @@ from hasim.tools.pcs.errors import PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.lookup import find_resource, format_not_found, list_members
-from hasim.tools.pcs.resource.bundle_validation import (
-    check_container,
-    check_container_change,
-    check_network,
-    check_ports,
-    check_storage,
-    format_unsupported_container,
-)
+from hasim.tools.pcs.resource import bundle_validation
 from hasim.tools.pcs.resource.wait import wait_for
 
 _TYPES = ("docker", "podman", "rkt")
@@ -93,8 +86,8 @@ def create(run: Invocation, words: list[str]) -> None:
     if kind not in _TYPES:
         run.error(format_invalid_value("container type", kind, format_quoted_list(_TYPES)))
     else:
-        check_container(run, wanted.container)
-    check_network(run, wanted.network)
+        bundle_validation.check_container(run, wanted.container)
+    bundle_validation.check_network(run, wanted.network)
     _check_maps(run, wanted, used)
     run.raise_if_failed()
     bundle = Element("bundle", {"id": id}, (Element(kind).with_attributes(_to_attribute_changes(wanted.container)),))
@@ -106,8 +99,8 @@ def create(run: Invocation, words: list[str]) -> None:
 
 
 def _check_maps(run: Invocation, wanted: _BundleOptions, used: set[str]) -> None:
-    check_ports(run, wanted.ports, used)
-    check_storage(run, wanted.storage, used)
+    bundle_validation.check_ports(run, wanted.ports, used)
+    bundle_validation.check_storage(run, wanted.storage, used)
 
 
 def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
@@ -181,12 +174,12 @@ def reset(run: Invocation, words: list[str]) -> None:
     wanted = _parse_options(_group_arguments(words[1:]))
     bundle, cib = find_bundle(run, words[0]), run.cib
     if find_container(bundle) is None:
-        run.error(format_unsupported_container(bundle.id))
+        run.error(bundle_validation.format_unsupported_container(bundle.id))
         run.raise_if_failed()
     bare = bundle.with_children(_strip_options(child) for child in bundle.children)
     used = collect_used_ids(cib.edit(bundle, bare))
-    check_container(run, wanted.container)
-    check_network(run, wanted.network)
+    bundle_validation.check_container(run, wanted.container)
+    bundle_validation.check_network(run, wanted.network)
     _check_maps(run, wanted, set(used))
     run.raise_if_failed()
     _replace(run, bundle, bare, wanted, used)
@@ -233,8 +226,8 @@ def update(run: Invocation, words: list[str]) -> None:
     wanted.storage, wanted.removed_storage = storage, removed_storage
     bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
     if wanted.container:
-        check_container_change(run, bundle, wanted.container)
-    check_network(run, wanted.network, bundle)
+        bundle_validation.check_container_change(run, bundle, wanted.container)
+    bundle_validation.check_network(run, wanted.network, bundle)
     _check_maps(run, wanted, set(used))
     for tag, label, ids in (
         ("port-mapping", "port-map", removed_ports),
