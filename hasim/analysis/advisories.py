@@ -70,9 +70,6 @@ def find_advisories(state_space: StateSpace, node: str) -> list[ConfigAdvisory]:
     ]
 
 
-# -- unnecessary failback ---------------------------------------------------------------------------------------------
-
-
 def cycle_standby(
     start: World, node: str, services: Sequence[Service]
 ) -> tuple[InjectionResult, InjectionResult] | None:
@@ -115,9 +112,6 @@ def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
         for outcome in result.outcomes
         if outcome.verdict is ServiceVerdict.MOVES and outcome.downtime
     }
-
-
-# -- clones without interleave ----------------------------------------------------------------------------------------
 
 
 def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
@@ -171,9 +165,6 @@ def _find_interrupted_nodes(
         inputs.append(sandbox.inputs)
     outcome = ServiceOutcome(name, ServiceVerdict.RECOVERS, tuple(sorted(lost)))
     return tuple(sorted(lost)), FaultTrace(tuple(events), (outcome,), tuple(inputs))
-
-
-# -- an address without the promoted instance --------------------------------------------------------------------------
 
 
 def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:

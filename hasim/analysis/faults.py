@@ -174,9 +174,6 @@ def _choose_admin_node(world: World, preferred: str) -> str:
     return preferred if preferred in members else next(iter(members), "")
 
 
-# -- single faults ---------------------------------------------------------------------------------------------------
-
-
 def iter_major_faults(world: World) -> Iterator[Disturbance]:
     """Yield all node, network and site faults, and resource failures up to the migration threshold."""
     up = [name for name in world.nodes if world.machines[name].power is not PowerState.OFF]
@@ -273,9 +270,6 @@ def _read_thresholds(cib: Cib, now: int, timezone: str) -> dict[str, int]:
     leaves = unpack_cached(cib, now, timezone).leaves()
     thresholds = {leaf.configured_id: leaf.migration_threshold for leaf in leaves}
     return {name: min(count, MAX_FAILURES) for name, count in thresholds.items() if 0 < count < INFINITY}
-
-
-# -- administrator actions -------------------------------------------------------------------------------------------
 
 
 def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Disturbance]:

@@ -123,8 +123,6 @@ class _PcsConfigParser:
         )
         return Element(tag, {"id": set_id}, (*rules, *nvpairs))
 
-    # -- resources ---------------------------------------------------------------------------------------------------
-
     def _read_resources(self, line: IndentedLine) -> Iterator[Element]:
         for child in line.children:
             if child.label not in _KINDS:
@@ -192,8 +190,6 @@ class _PcsConfigParser:
             words, id = split_id(child.full_text)
             mappings.append(Element(tag, {"id": self._allocate_id(id or f"{bundle}-{tag}"), **parse_pairs(words)}))
         return Element(outer, {}, tuple(mappings))
-
-    # -- other sections ----------------------------------------------------------------------------------------------
 
     def _read_levels(self, line: IndentedLine) -> Iterator[Element]:
         for child in line.children:

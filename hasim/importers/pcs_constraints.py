@@ -84,9 +84,6 @@ def _parse_simple(kind: str, line: IndentedLine, used: set[str]) -> Element | No
     return Element(kind, {"id": id, **ends, **roles, **options})
 
 
-# -- sets --------------------------------------------------------------------------------------------------------------
-
-
 def _parse_set(words: str, id: str, used: set[str]) -> Element:
     names = re.split(r"\s+(?=\S+=)", words, maxsplit=1)[0].split()
     references = tuple(Element("resource_ref", {"id": name}) for name in names)
@@ -116,9 +113,6 @@ def _parse_set_constraint(kind: str, line: IndentedLine, used: set[str]) -> Elem
             names = " ".join(re.findall(r"'([^']+)'", " ".join(nested.full_text for nested in child.children)))
             sets.append(_parse_set(f"{names} {words}", child.value or f"{constraint_id}_set", used))
     return Element(kind, {"id": constraint_id, **line.collect_pairs()}, tuple(sets))
-
-
-# -- locations and rules -----------------------------------------------------------------------------------------------
 
 
 def _parse_locations(line: IndentedLine, used: set[str], unparsed: list[str]) -> Iterator[Element]:

@@ -125,8 +125,6 @@ class FileSystem:
 
     entries: Mapping[str, FileEntry] = field(default_factory=lambda: _ROOT)
 
-    # -- looking -----------------------------------------------------------------------------------------------
-
     def resolve(self, path: str, *, follow: bool = True) -> str:
         """Return the path with symbolic links resolved; the last component need not exist.
 
@@ -225,8 +223,6 @@ class FileSystem:
         if changed or len(old) != len(new):
             changed += new.keys() - old.keys()
         return all(path.startswith(but) for path in changed)
-
-    # -- changing ----------------------------------------------------------------------------------------------
 
     def put(self, path: str, entry: FileEntry, *, follow: bool = True) -> FileSystem:
         """Return a copy with an entry set at ``path``, whose directory must exist."""

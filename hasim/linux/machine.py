@@ -193,8 +193,6 @@ class Machine:
         state = self.units.get(unit)
         return state is not None and state.active == "active"
 
-    # -- files -------------------------------------------------------------------------------------------------
-
     def with_file(self, path: str, text: str, *, now: float = 0.0, mode: int = 0o644) -> Machine:
         """Return a copy with a text written to a file, whose directory is created if it is missing."""
         directory = path.rpartition("/")[0] or "/"
@@ -214,13 +212,9 @@ class Machine:
         """Return the entry at a path, or None."""
         return self.files.find(path)
 
-    # -- processes ---------------------------------------------------------------------------------------------
-
     def find_process(self, pid: int) -> Process | None:
         """Return the process with that id, or None."""
         return self.processes.by_pid.get(pid)
-
-    # -- addresses ---------------------------------------------------------------------------------------------
 
     def find_interface(self, name: str) -> NetworkInterface | None:
         """Return the interface with that name, or None."""

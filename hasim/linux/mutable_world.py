@@ -91,8 +91,6 @@ class MutableWorld:
             **more,
         )
 
-    # -- the agenda -------------------------------------------------------------------------------------------------
-
     def schedule(self, milliseconds: int, data: object, node: str = "") -> int:
         """Schedule an event after a delay in ms; return its number for :meth:`cancel`."""
         self._number += 1
@@ -165,8 +163,6 @@ class MutableWorld:
             if moved or event.wide or event.node in changed:
                 self._wake(number, event)
 
-    # -- time -------------------------------------------------------------------------------------------------------
-
     def peek_time(self) -> int | None:
         """Return the time of the next event in ms, or None. Dormant events count only after a relevant change."""
         self._wake_changed()
@@ -204,8 +200,6 @@ class MutableWorld:
         with BudgetPause():
             for handler in _handlers.get(type(event.data), ()):
                 handler(self, event)
-
-    # -- history ----------------------------------------------------------------------------------------------------
 
     def record(self, record: EventRecord) -> None:
         """Append a record of an observable event to the history."""

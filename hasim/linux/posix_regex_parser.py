@@ -255,8 +255,6 @@ class _Parser:
         self.depth -= 1
         return [RegexInstruction(mark=2 * number), *inside, RegexInstruction(mark=2 * number + 1)]
 
-    # -- brackets ---------------------------------------------------------------------------------------------------
-
     def _bracket(self) -> Callable[[str], bool]:
         inverted = self.text.startswith("^", self.place)
         self.place += inverted

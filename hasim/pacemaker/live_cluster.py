@@ -63,8 +63,6 @@ class LiveCluster(FencerClient):
         """The node whose daemons answer."""
         return find_router_node(self.stage, self.local) or self.local
 
-    # -- the CIB manager ---------------------------------------------------------------------------------------
-
     def _require_cib(self) -> None:
         stack = self.stage.stacks[self.node]
         if stack.launcher is None and stack.cib is None:
@@ -91,8 +89,6 @@ class LiveCluster(FencerClient):
             self._require_cib()
             cib = _rebase_change(before, cib, get_cib(self.stage, self.node))
         update_configuration(self.stage, self.node, cib, client, user)
-
-    # -- the attribute daemon ----------------------------------------------------------------------------------
 
     def _require_attrd(self) -> None:
         if self.stage.stacks[self.node].attributes is None:
@@ -133,8 +129,6 @@ class LiveCluster(FencerClient):
         task = f"{operation}_{interval_ms or 0}" if operation else ""
         for host in [node] if node else attributes.list_attrd_nodes(self.stage, self.node):
             clear_fail_counts(self.stage, self.node, host, resource, task)
-
-    # -- the controller ----------------------------------------------------------------------------------------
 
     def _require_controller(self) -> None:
         controller = self.stage.stacks[self.node].controller
@@ -186,8 +180,6 @@ class LiveCluster(FencerClient):
         if controller is None:
             raise self.error("controld", "No such device or address")
         return controller.state
-
-    # -- the launcher and Corosync -----------------------------------------------------------------------------
 
     def launcher_state(self) -> str:
         """Return pacemakerd's response to a ping: running or shutting down."""

@@ -161,9 +161,6 @@ def _dispatch(context: NodeContext, given: SbdArgs) -> int:
     return 0 if done else 1
 
 
-# -- disks ---------------------------------------------------------------------------------------------------------
-
-
 def _read(context: NodeContext, path: str) -> SbdDisk | None:
     """Read the disk at a block device path; return None after a timeout if its storage does not respond."""
     disk = find_readable_disk(context.stage, context.node, path)
@@ -286,9 +283,6 @@ def _send_message(context: NodeContext, given: SbdArgs) -> bool:
 def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDisk]:
     disks = (resolve_disk_path(context.stage, context.node, path) for path in paths)
     return (context.stage.disks[path] for path in disks if path is not None)
-
-
-# -- watchdogs -----------------------------------------------------------------------------------------------------
 
 
 def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:

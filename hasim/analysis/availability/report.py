@@ -85,9 +85,6 @@ def build_report(
     return AvailabilityReport(options, current, tuple(variants), tuple(config.list_warnings(options.lang)))
 
 
-# -- text --------------------------------------------------------------------------------------------------------------
-
-
 def format_text(report: AvailabilityReport) -> str:
     """Format the report as terminal text."""
     return "\n".join(_iter_lines(report, report.options.lang)) + "\n"
@@ -182,9 +179,6 @@ def format_percent(fraction: float) -> str:
         if text.rstrip("0").rstrip(".") != "100" and text[-1] != "9":
             return text
     return "100"
-
-
-# -- JSON --------------------------------------------------------------------------------------------------------------
 
 
 def format_json(report: AvailabilityReport) -> str:

@@ -87,9 +87,6 @@ def _dump_session(change: OutcomeChange, comparison: ConfigComparison) -> str:
     )
 
 
-# -- text --------------------------------------------------------------------------------------------------------------
-
-
 def _format_text(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str) -> str:
     return "\n".join(_iter_lines(comparison, changes, lang)) + "\n"
 
@@ -180,9 +177,6 @@ def _describe_outcome(tense: Literal["was", "is"], worst: WorstOutcome | None, l
     return translate(
         key, lang, nodes=format_list(list(outcome.nodes), lang), seconds=max(1, round(outcome.downtime or 0))
     )
-
-
-# -- JSON and JUnit ----------------------------------------------------------------------------------------------------
 
 
 def _format_json(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str, warnings: list[str]) -> str:

@@ -72,8 +72,6 @@ class BoardController(BoardState):
         if self.large:
             self.expanded = False
 
-    # -- nodes and resources ----------------------------------------------------------------------------------------
-
     def kill(self, resource: str, node: str | None = None) -> None:
         """Call `Session.kill` and show the result."""
         note = translate("board.kill.command", self.lang, resource=resource)
@@ -155,8 +153,6 @@ class BoardController(BoardState):
             names.append(translate("panel.faults.link", self.lang))
         verb = translate(f"panel.faults.{fault.kind}", self.lang)
         return translate("panel.faults.command", self.lang, verb=verb, where=format_list(names, self.lang))
-
-    # -- time -------------------------------------------------------------------------------------------------------
 
     def step(self) -> None:
         """Advance to the next event."""
@@ -243,8 +239,6 @@ class BoardController(BoardState):
         else:
             self.player.play(name, tick)
 
-    # -- branches ---------------------------------------------------------------------------------------------------
-
     def fork_branch(self, name: str) -> None:
         """Create a branch at the current state and switch to it. The original keeps its redo stack."""
         self.run_step(
@@ -307,8 +301,6 @@ class BoardController(BoardState):
         super()._activate(branch)
         if self.autosave:
             self.autosave.watch_branches()
-
-    # -- applying inputs --------------------------------------------------------------------------------------------
 
     def run_actions(self, create_action: Callable[[], UserAction | None]) -> None:
         """Apply the result of `create_action` and its prerequisites as one step, then settle if `auto` is set."""

@@ -67,8 +67,6 @@ class CommandsPanel:
             made[name] = widgets.Text(placeholder=hint, layout=widgets.Layout(width=width, **small))
         return made
 
-    # -- what is chosen ---------------------------------------------------------------------------------------------
-
     @property
     def _chosen(self) -> tuple[Target, Verb] | None:
         target, key = self._target.value, self._verb.value
@@ -86,8 +84,6 @@ class CommandsPanel:
         return command.format_all(
             words | command_arguments.derive_arguments(session, command.key, words), session.dialect
         )
-
-    # -- showing ----------------------------------------------------------------------------------------------------
 
     def refresh(self) -> None:
         """Update the list of nodes and resources."""
@@ -138,8 +134,6 @@ class CommandsPanel:
         runnable = [tool for tool in lines if tool != PCS or lookup(PCS) is not None]
         set_options(self._tool, tuple((translate(f"command.tool.{tool}", self._lang), tool) for tool in runnable))
         update_traits(self._do, disabled=not lines)
-
-    # -- doing ------------------------------------------------------------------------------------------------------
 
     def _act(self) -> None:
         self._controller.run_actions(self._deed)

@@ -159,8 +159,6 @@ class ConfigurationPanel:
         session = self._controller.session
         return next((name for name in session.nodes if session.view(name) is not None), None)
 
-    # -- showing ----------------------------------------------------------------------------------------------------
-
     def refresh(self) -> None:
         """Read the configuration again, unless the text was edited: that is kept until it is applied or discarded."""
         now = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
@@ -198,8 +196,6 @@ class ConfigurationPanel:
         self._trial = None
         update_traits(self._found, value="")
         self._commands.show(())
-
-    # -- doing ------------------------------------------------------------------------------------------------------
 
     def _reread(self) -> None:
         """Discard the edits and read the configuration again."""

@@ -81,8 +81,6 @@ class SaveOpenPanel:
     def _sheet(self, text: str, role: str = "status") -> str:
         return f'<div role="{role}" lang="{self._lang}" style="{PANEL_STYLE}">{escape(text)}</div>' if text else ""
 
-    # -- out --------------------------------------------------------------------------------------------------------
-
     def _make_link(self) -> None:
         try:
             link = self._controller.session.to_link()
@@ -112,8 +110,6 @@ class SaveOpenPanel:
                 update_traits(self._note, value=self._sheet(translate(key, self._lang, done=done, all=of)))
 
         return tell
-
-    # -- in ---------------------------------------------------------------------------------------------------------
 
     def _uploaded(self, event: dict[str, Any]) -> None:
         for file in event["new"]:

@@ -119,8 +119,6 @@ class ConfigUpload:
             layout=widgets.Layout(display="none", flex_flow="row wrap"),
         )
 
-    # -- importing --------------------------------------------------------------------------------------------------
-
     def _on_upload(self, event: dict[str, Any]) -> None:
         for file in event["new"]:
             self.load(bytes(file["content"]))
@@ -161,8 +159,6 @@ class ConfigUpload:
         self._node.options = config.nodes if static else ()
         self._node.value = config.nodes[0] if static and config.nodes else None
         update_traits(self._ask.layout, display=None if static else "none")
-
-    # -- asking the scheduler -----------------------------------------------------------------------------------------
 
     def _forecast(self) -> None:
         if self._taken is None:

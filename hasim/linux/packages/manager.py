@@ -152,9 +152,6 @@ def resolve(machine: Machine, catalog: Sequence[RpmPackage], wanted: Sequence[Rp
     return InstallTransaction(tuple(wanted), tuple(needed[name] for name in sorted(needed)))
 
 
-# -- installing ----------------------------------------------------------------------------------------------------
-
-
 def add_package(machine: Machine, package: RpmPackage, now: float = 0.0) -> Machine:
     """Return a copy with a package installed. Existing configuration files are kept."""
     files = machine.files

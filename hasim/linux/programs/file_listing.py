@@ -225,8 +225,6 @@ def md5sum(context: MachineContext, arguments: list[str]) -> int:
     return status
 
 
-# -- find ----------------------------------------------------------------------------------------------------------
-
 _Test = Callable[[str, FileEntry], bool]
 
 

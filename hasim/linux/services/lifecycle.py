@@ -68,9 +68,6 @@ def _set_timer(
         _update_state(stage, node, name, timer=stage.schedule(milliseconds, event_type(name), node))
 
 
-# -- starting ------------------------------------------------------------------------------------------------------
-
-
 def begin_start(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStartPre and ExecStart, leaving the unit active, activating, failed or, if oneshot, inactive."""
     name = unit.name
@@ -181,9 +178,6 @@ def mark_ready(stage: MutableWorld, node: str, process: Process) -> None:
     state = _get_state(stage, node, process.unit)
     if state.active == "activating" and state.main_pid == process.pid:
         _mark_started(stage, node, stage.machines[node].loaded[process.unit])
-
-
-# -- stopping ------------------------------------------------------------------------------------------------------
 
 
 def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:

@@ -135,8 +135,6 @@ class WordExpander:
         """Evaluate a string as an arithmetic expression."""
         return evaluate(text, lambda name: self._variable(name) or "", self.state.variables.__setitem__)
 
-    # -- values ------------------------------------------------------------------------------------------------
-
     def _value(self, part: Part) -> str:
         if isinstance(part, LiteralText):
             value = part.text

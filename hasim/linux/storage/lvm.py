@@ -118,9 +118,6 @@ def start_locks(stage: MutableWorld, node: str, group: VolumeGroup, start: bool 
     _set_locks(stage, node, locks | {group.name} if start else locks - {group.name})
 
 
-# -- activation --------------------------------------------------------------------------------------------------------
-
-
 def activate(stage: MutableWorld, node: str, group: VolumeGroup, volume: str, *, shared: bool = False) -> None:
     """Activate a logical volume. Raises LvmError if it cannot be locked."""
     if is_active(stage.machines[node], group, volume):

@@ -82,8 +82,6 @@ class Pgsql(ResourceAgent):
         reachable = (n for n in call.stage.nodes if n != call.node and call.stage.network.is_connected(call.node, n))
         return next((name for name in reachable if self._role(call, name) == "primary"), "")
 
-    # -- actions ----------------------------------------------------------------------------------------------------
-
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the server's process and role; with replication, also update its attributes and promotion score."""
         role = self._role(call)

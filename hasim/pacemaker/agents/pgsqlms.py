@@ -46,8 +46,6 @@ class Pgsqlms(ResourceAgent):
         """Return whether the server is a primary."""
         return postgres.get_role(machine, self._data(parameters)) == PRIMARY
 
-    # -- checks --------------------------------------------------------------------------------------------------------
-
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Return the error for missing programs, or a data directory that is no standby's of this node."""
         data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
@@ -108,8 +106,6 @@ class Pgsqlms(ResourceAgent):
         daemon = call.stage.stacks[call.node].attributes
         known = daemon.attributes.get(f"master-{call.request.resource}") if daemon else None
         return known is not None and any(known.values.values())
-
-    # -- changes -------------------------------------------------------------------------------------------------------
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server as a standby. The very first time, the one that was a primary may be promoted."""

@@ -127,9 +127,6 @@ def run(stage: MutableCluster, event: ScheduledEvent[events.AlertDue]) -> None:
         log_pacemaker(stage, event.node, name, executor.pid, "alert_complete", text, "warning")
 
 
-# -- events ------------------------------------------------------------------------------------------------------------
-
-
 @on(events.MembershipChanged)
 def _alert_membership(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Send alerts about nodes that joined or were lost, on each node that sees the change."""

@@ -197,9 +197,6 @@ def _find_node_id(stage: MutableCluster, dc: str, target: str) -> str:
     return next((element.id for element in nodes if element.get("uname") == target), "")
 
 
-# -- a target that is still running ----------------------------------------------------------------------------------
-
-
 def _handle_own_fencing(stage: MutableCluster, operation: FenceOperation) -> None:
     """Make a running node that learns of its own fencing leave the cluster, as others have taken over its resources.
 
@@ -239,9 +236,6 @@ def panic(stage: MutableCluster, event: ScheduledEvent[events.SelfFenceDue]) -> 
     if machine.on and machine.booted == event.data.booted:
         stage.record(PanicRecord(stage.time, event.node, f"{event.node} resets itself because it was fenced"))
         power_reset(stage, event.node)
-
-
-# -- a DC that was fenced -------------------------------------------------------------------------------------------
 
 
 def _defer_cleanup(stage: MutableCluster, node: str, target: str) -> None:

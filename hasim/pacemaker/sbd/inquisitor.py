@@ -216,9 +216,6 @@ def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.SbdW
         stage.wake_dormant()
 
 
-# -- messages ------------------------------------------------------------------------------------------------------
-
-
 def _process_messages(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
     """Read the node's slot on each disk; return whether a message has ended sbd or the machine."""
     for path in sbd.settings.devices if sbd.armed else ():
@@ -249,9 +246,6 @@ def _self_fence(stage: MutableCluster, node: str, path: str, slot: MessageSlot) 
     else:
         power_reset(stage, node)
     stage.wake_dormant()
-
-
-# -- time ----------------------------------------------------------------------------------------------------------
 
 
 def _start_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> None:

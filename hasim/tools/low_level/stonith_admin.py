@@ -86,9 +86,6 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
         return context.fail(f"Could not connect to fencer: {error.reason}", _NOT_CONNECTED)
 
 
-# -- devices --------------------------------------------------------------------------------------------------------
-
-
 def _print_counted(
     context: ProgramContext, parsed: ParsedArgs, names: list[str], noun: str, title: str, *, item: str = "device"
 ) -> int:
@@ -160,9 +157,6 @@ def _query(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) ->
     return _NO_DEVICE if problem is None else 1 if problem else 0
 
 
-# -- history -------------------------------------------------------------------------------------------------------
-
-
 def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
     name = parsed.get("history")
     target = "" if name == "*" else name
@@ -205,9 +199,6 @@ def _show_last(context: ProgramContext, access: FencerClient, parsed: ParsedArgs
         date = get_fencing_history(context, full=True).date(done[0])
         parsed.content.append(Element("last-fenced", {"target": parsed.get("last"), "when": date}))
     return 0
-
-
-# -- fencing --------------------------------------------------------------------------------------------------------
 
 
 def _get_client_name(context: ProgramContext, parsed: ParsedArgs) -> str:

@@ -138,9 +138,6 @@ def _list_devices(context: MachineContext) -> int:
     return _print(context, [("DEVICE", "TYPE", "STATE", "CONNECTION"), *rows, ("lo", "loopback", "unmanaged", "--")])
 
 
-# -- the scripts of CentOS 7, which use NetworkManager if it runs ----------------------------------------------------
-
-
 @command("ifdown")
 def ifdown(context: MachineContext, arguments: list[str]) -> int:
     """ifdown INTERFACE"""

@@ -18,8 +18,6 @@ def _list_processes(context: MachineContext) -> list[Process]:
     return sorted(context.machine.processes.by_pid.values(), key=lambda process: process.pid)
 
 
-# -- ps ------------------------------------------------------------------------------------------------------------
-
 _HEADINGS = {
     "pid": "  PID", "ppid": " PPID", "user": "USER    ", "comm": "COMMAND", "args": "COMMAND", "cmd": "CMD",
     "etime": "    ELAPSED",
@@ -137,9 +135,6 @@ def _format_cell(context: MachineContext, process: Process, name: str) -> str:
         "lstart": context.format_ctime(context.stage.start + process.started / 1000),
     }  # fmt: skip
     return values[name]
-
-
-# -- finding -------------------------------------------------------------------------------------------------------
 
 
 @command("pidof")

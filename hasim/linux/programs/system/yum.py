@@ -42,9 +42,6 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
         return 1
 
 
-# -- installing ----------------------------------------------------------------------------------------------------
-
-
 def _install(context: MachineContext, parsed: ParsedOptions, names: list[str]) -> int:
     if not names:
         raise CommandUsageError("Error: Need to pass a list of pkgs to install")
@@ -204,9 +201,6 @@ def _print_step(context: MachineContext, verb: str, package: RpmPackage, number:
 def _print_summary(context: MachineContext, title: str, chosen: Sequence[RpmPackage]) -> None:
     if chosen:
         context.out(f"{title}\n" + "".join(f"  {p.name}.{p.arch} 0:{p.version}\n" for p in chosen) + "\n")
-
-
-# -- removing ------------------------------------------------------------------------------------------------------
 
 
 def _remove(context: MachineContext, parsed: ParsedOptions, names: list[str]) -> int:

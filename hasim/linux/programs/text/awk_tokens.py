@@ -69,8 +69,6 @@ class AwkTokenReader:
         self.no_in = False
         self.no_greater = False
 
-    # -- tokens ------------------------------------------------------------------------------------------------
-
     @property
     def _text(self) -> str:
         """The text of the current token if it is an operator or a reserved word, else ""."""

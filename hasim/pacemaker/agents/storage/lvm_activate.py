@@ -60,8 +60,6 @@ class LvmActivate(ResourceAgent):
         lost = group is None or not all(can_reach(call.stage, call.node, place) for place in group.places)
         return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
 
-    # -- before a start ------------------------------------------------------------------------------------------------
-
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Return the error for parameters that can never work."""
         mode = call.parameters.get("activation_mode") or "exclusive"
@@ -116,8 +114,6 @@ class LvmActivate(ResourceAgent):
             )
             return ActionResult(ARGUMENTS, text, QUICK)
         return None
-
-    # -- actions -------------------------------------------------------------------------------------------------------
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Take ownership of the group or start its lockspace, and activate its volumes."""

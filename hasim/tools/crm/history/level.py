@@ -29,9 +29,6 @@ def _print(shell: CrmShell, lines: list[LogLine]) -> None:
     shell.console.page(report.format_lines(line for line in lines if report.is_in_span(line)))
 
 
-# -- settings ------------------------------------------------------------------------------------------------------
-
-
 @LEVEL.command("source", "[src]")
 def show_source(shell: CrmShell, arguments: list[str]) -> None:
     """tell where the report comes from, which is the running cluster: source [live]"""
@@ -101,9 +98,6 @@ def exclude(shell: CrmShell, arguments: list[str]) -> bool:
             return False
         report.excluded.append(arguments[0])
     return True
-
-
-# -- reports -------------------------------------------------------------------------------------------------------
 
 
 @LEVEL.command("info")

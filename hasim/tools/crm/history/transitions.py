@@ -188,9 +188,6 @@ def _show_log(shell: CrmShell, transition: LoggedTransition, *, full_log: bool =
     return True
 
 
-# -- scheduler inputs ----------------------------------------------------------------------------------------------
-
-
 def _read_cib_at(shell: CrmShell, word: str) -> Cib | None:
     """Read the CIB of a transition, or the current one for ``live``. On failure, print an error and return None."""
     if word != "live":
