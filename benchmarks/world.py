@@ -65,9 +65,9 @@ def crashed_dummy(world: World) -> World:
     return stage.freeze()
 
 
-def kills(world: World, deed: Callable[[World], World]) -> str:
-    """The median and the worst time of ten runs of ``deed``, each in the same world."""
-    times = [timed(lambda: deed(world))[1] for _ in range(10)]
+def kills(world: World, change: Callable[[World], World]) -> str:
+    """The median and the worst time of ten runs of ``change``, each in the same world."""
+    times = [timed(lambda: change(world))[1] for _ in range(10)]
     return f"median {statistics.median(times):.1f} ms, worst {max(times):.1f} ms"
 
 

@@ -63,15 +63,15 @@ class ScoreBreakdown:
         """
         lang = lang or self.lang
         if self.score is None:
-            return [translate("receipt.not_considered", lang, resource=self.resource, node=self.node)]
+            return [translate("breakdown.not_considered", lang, resource=self.resource, node=self.node)]
         heading = translate(
-            "receipt.head", lang, resource=self.resource, node=self.node, score=format_score(self.score)
+            "breakdown.head", lang, resource=self.resource, node=self.node, score=format_score(self.score)
         )
         terms = [
             f"{'  ' * depth}{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
             for depth, cause in self.flatten()
         ]
-        return [heading, *(terms or ["  " + translate("receipt.nothing", lang)])]
+        return [heading, *(terms or ["  " + translate("breakdown.nothing", lang)])]
 
     def flatten(self) -> list[tuple[int, ScoreCause]]:
         """List all terms depth-first.

@@ -14,9 +14,9 @@ def quote_command(*words: str) -> str:
     A name may come from a stranger's configuration, and the line may be pasted into a real terminal. A terminal acts on
     line breaks and other control characters as on keys, even between quotes, so these are written as bash's escapes.
 
-    >>> typed("move", "web$(reboot)")
+    >>> quote_command("move", "web$(reboot)")
     "move 'web$(reboot)'"
-    >>> print(typed("web\nreboot"))
+    >>> print(quote_command("web\nreboot"))
     $'web\nreboot'
     """
     return " ".join(map(_quote_word, words))

@@ -83,7 +83,7 @@ def _get_content(root: Element) -> tuple[tuple[tuple[str, str], ...], tuple[Elem
 
 
 class CibFile:
-    """`ClusterAccess` to a CIB file: only queries and replacements work, everything else raises NotConnected.
+    """`ClusterConnection` to a CIB file: only queries and replacements work, everything else raises NotConnected.
 
     `text` is what the file contains after each change. Versions are raised, but `update-origin` and the like are not
     written, as with the real tools.
@@ -106,7 +106,7 @@ class CibFile:
         return self._cib
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
-        """Store a changed CIB; see ClusterAccess."""
+        """Store a changed CIB; see ClusterConnection."""
         stored = bump_version(self._cib, cib)
         self.changed = self.changed or stored is not self._cib
         self._cib = stored
@@ -177,7 +177,7 @@ class CibFile:
 
 
 class DisconnectedAccess(CibFile):
-    """`ClusterAccess` on a host where no cluster runs and no CIB file is named: every method raises NotConnected."""
+    """`ClusterConnection` on a host where no cluster runs and no CIB file is named: every method raises NotConnected."""
 
     live = True
 

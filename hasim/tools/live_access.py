@@ -12,7 +12,7 @@ from hasim.pacemaker.world import MutableCluster
 
 
 class LiveAccess(LiveCluster):
-    """`ClusterAccess` for a program that runs on a simulated node."""
+    """`ClusterConnection` for a program that runs on a simulated node."""
 
     error = NotConnectedError
 

@@ -36,7 +36,7 @@ def list_shadow_names(context: ProgramContext) -> list[str]:
 
 
 class ShadowCib(CibFile):
-    """`ClusterAccess` to a shadow configuration; every change is written to its file immediately."""
+    """`ClusterConnection` to a shadow configuration; every change is written to its file immediately."""
 
     def __init__(self, files: FileAccess, path: str) -> None:
         super().__init__(files.read(path))
@@ -44,7 +44,7 @@ class ShadowCib(CibFile):
         self._path = path
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
-        """Store a changed CIB; see ClusterAccess."""
+        """Store a changed CIB; see ClusterConnection."""
         super().replace(cib, client, user)
         self._files.write(self._path, self.text)
 

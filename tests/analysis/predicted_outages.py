@@ -2,7 +2,7 @@
 
     python -m tests.analysis.predicted_outages FOLDER [NAME...]                  write the session files
     nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    record them (as root)
-    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold
+    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/predicted-outages
 
 The ``state`` key after each event holds the predicted placement.
 """

@@ -11,7 +11,9 @@ from scripts.real_nodes.compare import REMARKS
 from tests.analysis.predicted_outages import PLAYS, build_session_file
 from tests.support import ROOT
 
-RECORDED = {path.name.partition(".")[0]: path for path in sorted((ROOT / "tests" / "data" / "foretold").iterdir())}
+RECORDED = {
+    path.name.partition(".")[0]: path for path in sorted((ROOT / "tests" / "data" / "predicted-outages").iterdir())
+}
 
 
 def _strip_metadata(lines: list[dict[str, Any]]) -> list[dict[str, Any]]:

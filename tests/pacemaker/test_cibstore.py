@@ -16,14 +16,14 @@ def versions(world: World) -> list[tuple[int, int, int]]:
 def restart(node: str, *, meanwhile: str = "") -> object:
     """Stop the cluster on a node, remove a file, start it again."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         systemd.stop(stage, node, "corosync.service")
         systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
         if meanwhile:
             stage.machines[node] = stage.machines[node].without_file(meanwhile)
         systemd.start(stage, node, "pacemaker.service")
 
-    return deed
+    return intervention
 
 
 def test_all_members_share_one_value() -> None:
@@ -54,7 +54,7 @@ def test_the_last_change_is_noted_for_configuration_only() -> None:
 def test_what_is_on_disk_survives_a_blackout() -> None:
     world = after(tutorial(), commit("property batch-limit=10"))
     off = [fault(kind, node=node) for kind in ("power-off", "power-on") for node in ("node1", "node2")]
-    world = after(world, lambda stage: [deed(stage) for deed in off])
+    world = after(world, lambda stage: [intervention(stage) for intervention in off])
     saved = Cib.parse(world.machines["node1"].files.read(PATH))
     assert any(pair.get("name") == "batch-limit" for pair in saved.crm_config.walk())
     assert saved.status.children == ()

@@ -161,8 +161,8 @@ def test_orphans_of_a_killed_parent_are_ended_before_the_restart() -> None:
 
 
 def test_killing_a_worker_is_no_failure() -> None:
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         worker = next(p for p in stage.machines["node1"].processes.find_by_name("httpd") if p.parent != 1)
         kill(stage, "node1", worker.pid, 9)
 
-    assert counts(after(tutorial(), deed)) == {}
+    assert counts(after(tutorial(), intervention)) == {}

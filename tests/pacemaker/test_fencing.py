@@ -27,9 +27,9 @@ POWER_OFF = fault("power-off", node="node2")
 CUT = fault("cut", between=["node1", "node2"])
 
 
-def fenced(conf: str = SWITCH, *deeds: Deed, **head: object) -> World:
-    """A settled cluster with fence devices, after some deeds."""
-    return after(servers(**head), commit(BASE + conf), *deeds)  # type: ignore[arg-type]
+def fenced(conf: str = SWITCH, *interventions: Deed, **head: object) -> World:
+    """A settled cluster with fence devices, after some interventions."""
+    return after(servers(**head), commit(BASE + conf), *interventions)  # type: ignore[arg-type]
 
 
 def told(world: World, *kinds: str) -> list[EventRecord]:
@@ -284,8 +284,8 @@ def test_a_device_serves_one_at_a_time_unless_its_limit_says_otherwise() -> None
     lost = [fault("power-off", node=name) for name in ("node4", "node5")]
 
     def both(stage: MutableCluster) -> None:
-        for deed in lost:
-            deed(stage)
+        for intervention in lost:
+            intervention(stage)
 
     took = []
     for limit in ("1", "2"):

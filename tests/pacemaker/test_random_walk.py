@@ -53,11 +53,11 @@ def kill_something(random: Random, world: World) -> Deed:
     node = random.choice(world.nodes)
     name = random.choice([*(daemon_name(world.dialect, role) for role in ROLES), "corosync", "pacemakerd", "httpd"])
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         for pid in processes(stage, node, name)[:1]:
             kill(stage, node, pid, 9)
 
-    return deed
+    return intervention
 
 
 def break_something(random: Random, world: World) -> Deed:
@@ -82,7 +82,7 @@ def type_something(random: Random, world: World) -> Deed:
 
 
 def mend_everything(random: Random, world: World) -> Deed:
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         for node in stage.nodes:
             apply_fault(stage, "power-on", {"node": node})
             apply_fault(stage, "plug", {"node": node})
@@ -96,7 +96,7 @@ def mend_everything(random: Random, world: World) -> Deed:
             for line in ("systemctl stop firewalld", "ip link set ens33 up", "systemctl start pacemaker"):
                 run_line(stage, node, line)
 
-    return deed
+    return intervention
 
 
 KINDS = (kill_something, break_something, type_something, type_something, mend_everything)

@@ -29,9 +29,9 @@ def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
     return build_initial_world({"scenario": "two-servers", "dialect": dialect, **head})
 
 
-def after(world: World, *deeds: Deed, settled: bool = True) -> World:
+def after(world: World, *interventions: Deed, settled: bool = True) -> World:
     """Apply each input in turn, settling after each, and return the world."""
-    for step in deeds:
+    for step in interventions:
         stage = MutableCluster(world)
         step(stage)
         if settled:
@@ -43,20 +43,20 @@ def after(world: World, *deeds: Deed, settled: bool = True) -> World:
 def kill_httpd(node: str) -> Deed:
     """Kill the web server's main process."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         kill(stage, node, int(stage.machines[node].files.read(PID_FILE)), 9)
 
-    return deed
+    return intervention
 
 
 def kill_daemon(node: str, name: str) -> Deed:
     """Kill a daemon."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         for pid in find_pids(stage, node, name):
             kill(stage, node, pid, 9)
 
-    return deed
+    return intervention
 
 
 def fault(name: str, **where: object) -> Deed:
@@ -72,31 +72,31 @@ def wait(seconds: float) -> Deed:
 def commit(text: str, node: str = "node1") -> Deed:
     """Commit statements of the configure language in one go."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         access = LiveCluster(stage, node)
         draft = DraftCib(access.query())
         assert load(draft, text), [message.text for message in draft.messages]
         access.replace(draft.cib)
 
-    return deed
+    return intervention
 
 
 def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
     """Edit a file."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         machine = stage.machines[node]
         stage.machines[node] = machine.with_file(path, edit(machine.files.read(path)), now=stage.now)
 
-    return deed
+    return intervention
 
 
 def cleanup(resource: str, node: str) -> Deed:
     """Return the request that ``crm_resource --cleanup`` sends."""
 
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         access = LiveCluster(stage, "node1")
         access.clear_failures(resource, node)
         access.delete_history(resource, node)
 
-    return deed
+    return intervention

@@ -63,7 +63,7 @@ def _iter_lines(report: OutageReport, lang: str) -> Iterator[str]:
     by_kind = ([advisory for advisory in report.advisories if advisory.kind == kind] for kind in kinds)
     advisories = [advisory for group in by_kind for advisory in group[:MAX_ADVISORIES]]
     if advisories:
-        yield from ["", translate("check.title.bites", lang)]
+        yield from ["", translate("check.title.advisories", lang)]
     for number, advisory in enumerate(advisories, len(shown) + 1):
         yield from format_item(
             number, [advisory.describe(lang), translate("check.bite.tried", lang, line=advisory.command)]

@@ -45,11 +45,11 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
     prerequisites = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
     if operation.operation != "start" or any(prerequisite.promoted for prerequisite in prerequisites):
         return None
-    for footing in prerequisites:
-        ids = {provider.id for provider in footing.on}
+    for prerequisite in prerequisites:
+        ids = {provider.id for provider in prerequisite.on}
         providers = [leaf for leaf in cluster.leaves() if leaf.configured_id in ids]
         if (
-            footing.missing.rc != operation.rc
+            prerequisite.missing.rc != operation.rc
             or not providers
             or any(provider.top is leaf.top for provider in providers)
         ):

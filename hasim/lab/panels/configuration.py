@@ -76,19 +76,21 @@ def _render_impacts(impacts: tuple[ResourceImpact, ...], lang: str) -> str:
     return render_table(names, rows, cell_style=CELL, row_attributes=[{"style": style} for style in styles])
 
 
-def _format_impact(fate: ResourceImpact, lang: str) -> tuple[list[str], str]:
+def _format_impact(impact: ResourceImpact, lang: str) -> tuple[list[str], str]:
     """Return the cells and the style of a row."""
-    what = [f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in fate.actions]
-    reasons = format_list(fate.list_reasons(lang), lang)
+    what = [
+        f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in impact.actions
+    ]
+    reasons = format_list(impact.list_reasons(lang), lang)
     text = ", ".join(dict.fromkeys(what)) + (f" ({reasons})" if reasons else "")
-    if fate.failed:
+    if impact.failed:
         text = "; ".join(
-            filter(None, [text, translate("panel.configure.fails", lang, nodes=format_list(list(fate.failed), lang))])
+            filter(None, [text, translate("panel.configure.fails", lang, nodes=format_list(list(impact.failed), lang))])
         )
-    quiet = not text and fate.before == fate.after
+    quiet = not text and impact.before == impact.after
     text = translate("panel.configure.stays", lang) if quiet else text
-    cells = [fate.resource, _format_roles(fate.before, lang), _format_roles(fate.after, lang), text]
-    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if fate.before != fate.after else ""
+    cells = [impact.resource, _format_roles(impact.before, lang), _format_roles(impact.after, lang), text]
+    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if impact.before != impact.after else ""
     return cells, ink
 
 

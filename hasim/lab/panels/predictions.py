@@ -182,7 +182,7 @@ def _explain_miss(session: Session, judged: GradedPrediction, lang: str) -> str:
     parts = []
     for leaf in leaves:
         found = compare_scores(cib, now, leaf, zone=where)
-        bills = "".join(render_breakdown(found, receipt, origins, lang) for receipt in found.breakdowns)
+        tables = "".join(render_breakdown(found, breakdown, origins, lang) for breakdown in found.breakdowns)
         parts.append(f"<div>{escape(session.why(leaf, lang=lang).cause)}</div>")
-        parts.append(f'<div style="display:flex;flex-wrap:wrap;gap:10px">{bills}</div>')
+        parts.append(f'<div style="display:flex;flex-wrap:wrap;gap:10px">{tables}</div>')
     return "".join(parts)

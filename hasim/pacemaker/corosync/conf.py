@@ -385,7 +385,7 @@ def _check_totem(totem: ConfSection, dialect: Dialect) -> None:
 def derive_node_id(address: str) -> int:
     """Return the node id that corosync derives from an IPv4 address: its 32 bits as a number.
 
-    >>> node_id_of("192.168.0.201")
+    >>> derive_node_id("192.168.0.201")
     3232235721
     """
     return int(ipaddress.IPv4Address(address))

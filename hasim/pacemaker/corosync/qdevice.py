@@ -67,10 +67,10 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
     connected to the arbiter. Among equally large ones it is the one with more connected nodes, then the tie breaker's.
 
     >>> device = DeviceConf(1, "192.168.0.1")
-    >>> preferred(device, [Side((1,), 1), Side((2,), 1)], 2)
-    Side(ids=(1,), clients=1)
-    >>> preferred(device, [Side((1,), 0), Side((2,), 1)], 2)
-    Side(ids=(2,), clients=1)
+    >>> choose_partition(device, [PartitionInfo((1,), 1), PartitionInfo((2,), 1)], 2)
+    PartitionInfo(ids=(1,), clients=1)
+    >>> choose_partition(device, [PartitionInfo((1,), 0), PartitionInfo((2,), 1)], 2)
+    PartitionInfo(ids=(2,), clients=1)
     """
     able = [side for side in sides if side.clients]
     if device.algorithm == "ffsplit":

@@ -34,7 +34,7 @@ class StartupError(Exception):
 
 
 def read_files(stage: MutableCluster, node: str, pid: int) -> CorosyncState:
-    """Read a machine's files and return its Corosync. Raises ConfError and StartError."""
+    """Read a machine's files and return its Corosync. Raises ConfError and StartupError."""
     conf = _load_conf(stage, node)
     for what in _find_unsupported(stage, node, conf):
         raise StartupError(str(what))
@@ -95,7 +95,7 @@ def _load_conf(stage: MutableCluster, node: str) -> CorosyncConf:
 
 
 def _check_nodelist(stage: MutableCluster, node: str, conf: CorosyncConf) -> None:
-    """Raise StartError unless Corosync 3 can find the local node in the nodelist."""
+    """Raise StartupError unless Corosync 3 can find the local node in the nodelist."""
     if not conf.nodes:
         raise StartupError("parse error in config: No interfaces defined")
     for entry in conf.nodes:

@@ -106,7 +106,7 @@ class FenceDevice:
 def parse_host_map(text: str) -> dict[str, str]:
     """Parse a map such as ``node1:1;node2:2``; a value with several ports is kept as it is.
 
-    >>> host_map("node1:1;node2:2,3 node3=x")
+    >>> parse_host_map("node1:1;node2:2,3 node3=x")
     {'node1': '1', 'node2': '2,3', 'node3': 'x'}
     """
     ports = {}

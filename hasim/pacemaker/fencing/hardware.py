@@ -23,7 +23,7 @@ BMC_OFFSET = 100
 def get_bmc_address(address: str) -> str:
     """Return the address of the BMC of the server at ``address``.
 
-    >>> board_of("192.168.0.201")
+    >>> get_bmc_address("192.168.0.201")
     '192.168.0.101'
     """
     network, _, number = address.rpartition(".")

@@ -73,8 +73,8 @@ class CauseDetail:
     def of(cls, key: str, **values: object) -> CauseDetail:
         """Return the fact with these values as text.
 
-        >>> Fact.of("clone-max", most=2)
-        Fact(key='clone-max', values=(('most', '2'),))
+        >>> CauseDetail.of("clone-max", most=2)
+        CauseDetail(key='clone-max', values=(('most', '2'),))
         """
         return cls(key, tuple((name, str(value)) for name, value in values.items()))
 

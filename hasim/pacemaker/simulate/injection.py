@@ -78,13 +78,13 @@ class InjectionOutcome:
     """The changed CIB, the changes, and the messages about events that could not be written."""
 
     cib: Cib
-    deeds: tuple[InjectedChange, ...]
+    changes: tuple[InjectedChange, ...]
     problems: tuple[str, ...] = ()
 
     @property
     def items(self) -> tuple[str, ...]:
         """The tool's messages about the changes."""
-        return tuple(deed.text for deed in self.deeds)
+        return tuple(change.text for change in self.changes)
 
 
 class UnknownNodeError(Exception):
@@ -101,7 +101,7 @@ def inject(cluster: WorkingSet, injections: Injections) -> InjectionOutcome:
     injector.tickets(injections)
     for text in injections.operations:
         injector.operation(text)
-    return InjectionOutcome(injector.build(), tuple(injector.deeds), tuple(injector.problems))
+    return InjectionOutcome(injector.build(), tuple(injector.changes), tuple(injector.problems))
 
 
 class _Injector:
@@ -109,7 +109,7 @@ class _Injector:
         self.cluster = cluster
         self.cib = cluster.cib
         self.draft = StatusBuilder(self.cib)
-        self.deeds: list[InjectedChange] = []
+        self.changes: list[InjectedChange] = []
         self.problems: list[str] = []
 
     def build(self) -> Cib:
@@ -119,21 +119,21 @@ class _Injector:
     def nodes_and_quorum(self, injections: Injections) -> None:
         """Set quorum, watchdog and the states of nodes."""
         if injections.quorum:
-            self.deeds.append(InjectedChange("quorum", injections.quorum))
+            self.changes.append(InjectedChange("quorum", injections.quorum))
             self.cib = self.cib.with_root_attributes({"have-quorum": injections.quorum})
         if injections.watchdog:
-            self.deeds.append(InjectedChange("watchdog", injections.watchdog))
+            self.changes.append(InjectedChange("watchdog", injections.watchdog))
             self.cib = _set_property(self.cib, "have-watchdog", injections.watchdog)
         for name in injections.node_up:
-            self.deeds.append(InjectedChange("node", name, "Online"))
+            self.changes.append(InjectedChange("node", name, "Online"))
             self._make_node(name)
             self._state(name, UP)
         for name in injections.node_down:
-            self.deeds.append(InjectedChange("node", name, "Offline"))
+            self.changes.append(InjectedChange("node", name, "Offline"))
             self._state(name, DOWN)
             self.draft.node(name).take_down()
         for name in injections.node_fail:
-            self.deeds.append(InjectedChange("node", name, "Failing"))
+            self.changes.append(InjectedChange("node", name, "Failing"))
             self._state(name, {**UP, "in_ccm": "false"})
 
     def _state(self, name: str, state: dict[str, str]) -> None:
@@ -160,12 +160,12 @@ class _Injector:
             self._ticket("Activating", name, "standby", "false")
 
     def _ticket(self, word: str, name: str, attribute: str, value: str) -> None:
-        self.deeds.append(InjectedChange("ticket", name, word))
+        self.changes.append(InjectedChange("ticket", name, word))
         self.draft.set_ticket(name, attribute, value)
 
     def operation(self, text: str) -> None:
         """Write the result of an operation, given as ``RESOURCE_TASK_INTERVAL@NODE=RC``."""
-        self.deeds.append(InjectedChange("operation", text))
+        self.changes.append(InjectedChange("operation", text))
         spec = OperationSpec.parse(text)
         if spec is None:
             fields = _count_fields(text)
@@ -182,7 +182,7 @@ class _Injector:
         state = self.draft.node(spec.node, node.id if node else "")
         fatal = self.cluster.options.start_failure_is_fatal
         for attribute, value, id in state.count_failure(spec, spec.resource, self.cluster.now, fatal_starts=fatal):
-            self.deeds.append(InjectedChange("attribute", attribute, value=value, node=id))
+            self.changes.append(InjectedChange("attribute", attribute, value=value, node=id))
         reference = PrimitiveReference(spec.resource, resource.agent_class, resource.type, resource.provider)
         meta = {"CRM_meta_interval": str(spec.interval_ms)} if spec.interval_ms else {}
         action = GraphAction(0, "rsc_op", spec.task, text.partition("@")[0], node=spec.node, attributes=meta)

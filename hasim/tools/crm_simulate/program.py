@@ -126,7 +126,7 @@ class _Simulation:
             except UnknownNodeError as error:
                 return self.context.fail(f"crm_simulate: Unknown node: {error}", _NO_SUCH)
             self._print_list("Performing Requested Modifications", injected.items)
-            self.content.append(build_modifications_element(injected.deeds))
+            self.content.append(build_modifications_element(injected.changes))
             for problem in injected.problems:
                 self.context.err(problem + "\n")
             self.cib = injected.cib

@@ -29,24 +29,24 @@ State = tuple[tuple[Any, ...], tuple[Any, ...]]
 """The inputs done and those taken back."""
 
 
-def deeds(seed: int) -> list[tuple[str, int]]:
+def interventions(seed: int) -> list[tuple[str, int]]:
     """What one process does, one after the other, for as long as it lives."""
     chance = random.Random(seed)
     words = ["run", "write", "wait", "wait", "undo", "redo", "travel"]
     return [(chance.choice(words), chance.randrange(1, 30)) for _ in range(400)]
 
 
-def do(session: Session, deed: str, number: int) -> None:
-    if deed == "run":
+def do(session: Session, intervention: str, number: int) -> None:
+    if intervention == "run":
         session.run("node1", f"echo {'あ' * number}")
-    elif deed == "write":
+    elif intervention == "write":
         session.write("node2", "/root/notes", "a line\n" * number * 40)
-    elif deed == "wait":
+    elif intervention == "wait":
         session.wait(number)
-    elif deed == "travel":
+    elif intervention == "travel":
         session.seek(number)
     else:
-        getattr(session, deed)()
+        getattr(session, intervention)()
 
 
 def state(session: Session) -> State:
@@ -55,11 +55,11 @@ def state(session: Session) -> State:
 
 
 def live(start: Session, folder: str, seed: int, said: int) -> None:
-    """The life of a process: it says after each deed that it has finished it."""
+    """The life of a process: it says after each intervention that it has finished it."""
     autosave_place._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
-    for deed, number in deeds(seed):
-        do(board.session, deed, number)
+    for intervention, number in interventions(seed):
+        do(board.session, intervention, number)
         os.write(said, b".")
     time.sleep(60)
 
@@ -79,14 +79,14 @@ def test_a_process_killed_at_200_random_moments_loses_nothing(tmp_path: Path) ->
         found = _kept(folder)
         torn += found is not None and found.is_truncated
         done = ((), ()) if found is None else found.branches[found.current_name]
-        assert done in (before, next_one), f"kill {number}, seed {seed}: {finished} deeds were finished"
+        assert done in (before, next_one), f"kill {number}, seed {seed}: {finished} interventions were finished"
         if number % 20 == 0 and found is not None:
             _resumes(start, str(folder), done)
     print(f"{torn} of {KILLS} files ended in a piece of a line")
 
 
 def _killed(start: Session, folder: str, seed: int, after: float) -> int:
-    """How many deeds a process had finished when it was killed."""
+    """How many interventions a process had finished when it was killed."""
     listen, said = os.pipe()
     child = os.fork()
     if child == 0:
@@ -105,8 +105,8 @@ def _killed(start: Session, folder: str, seed: int, after: float) -> int:
 
 def _after(start: Session, seed: int, count: int) -> State:
     session = start.fork("")
-    for deed, number in deeds(seed)[:count]:
-        do(session, deed, number)
+    for intervention, number in interventions(seed)[:count]:
+        do(session, intervention, number)
     return state(session)
 
 
@@ -216,7 +216,7 @@ def _execute(client: Any, code: str) -> str:
 
 
 def test_the_two_halves_of_this_test_agree() -> None:
-    """What is compared above can differ: a state after one deed more is another state."""
+    """What is compared above can differ: a state after one intervention more is another state."""
     start = Session("bare")
     states = [_after(start, 1, count) for count in range(12)]
     assert len({json.dumps(each) for each in states}) > 6

@@ -33,10 +33,12 @@ def seen(session: Session) -> dict[str, Any]:
 
 @settings(deadline=None, max_examples=15)
 @given(st.lists(st.sampled_from(DEEDS), min_size=1, max_size=3), st.sampled_from([{"settle": True}, {"wait": 45}]))
-def test_the_same_is_seen_however_the_time_is_divided(deeds: list[dict[str, Any]], last: dict[str, Any]) -> None:
+def test_the_same_is_seen_however_the_time_is_divided(
+    interventions: list[dict[str, Any]], last: dict[str, Any]
+) -> None:
     session = Session("tutorial")
-    for deed in (*deeds, last):
-        session.apply(deed)
+    for intervention in (*interventions, last):
+        session.apply(intervention)
     if not can_split_wait(session):
         return
     branch, moment = session.fork("events"), len(session.history) - 1

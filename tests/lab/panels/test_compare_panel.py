@@ -27,11 +27,11 @@ def test_a_session_does_not_differ_from_itself_or_its_fork(start: Session) -> No
     assert diff_sessions(start, start.fork("twin"), "en") == []
 
 
-@pytest.mark.parametrize(("kind", "deeds"), DEEDS, ids=[kind for kind, _ in DEEDS])
-def test_what_was_done_in_one_is_named(start: Session, kind: str, deeds: list[dict[str, object]]) -> None:
+@pytest.mark.parametrize(("kind", "interventions"), DEEDS, ids=[kind for kind, _ in DEEDS])
+def test_what_was_done_in_one_is_named(start: Session, kind: str, interventions: list[dict[str, object]]) -> None:
     other = start.fork("other")
-    for deed in deeds:
-        other.apply(deed)
+    for intervention in interventions:
+        other.apply(intervention)
     found = diff_sessions(start, other, "en")
     assert kind in [each.kind for each in found]
     assert all(each.here != each.there for each in found)

@@ -18,19 +18,19 @@ def time_of(world: World, kind: str, node: str) -> float:
 
 
 def start_pacemaker(node: str) -> object:
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         systemd.start(stage, node, "pacemaker.service")
         systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
 
-    return deed
+    return intervention
 
 
 def stop_cluster(node: str) -> object:
-    def deed(stage: MutableCluster) -> None:
+    def intervention(stage: MutableCluster) -> None:
         systemd.stop(stage, node, "corosync.service")
         systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
 
-    return deed
+    return intervention
 
 
 def test_power_loss_is_noticed_after_token_and_consensus() -> None:
@@ -49,7 +49,7 @@ def test_a_third_node_makes_it_longer() -> None:
 
 def test_a_first_dc_takes_twenty_seconds() -> None:
     both = [fault("power-off", node="node1"), fault("power-off", node="node2")]
-    world = after(servers(), lambda stage: [deed(stage) for deed in both])
+    world = after(servers(), lambda stage: [intervention(stage) for intervention in both])
     stage = MutableCluster(world)
     for node in ("node1", "node2"):
         fault("power-on", node=node)(stage)
@@ -126,7 +126,7 @@ def test_a_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
     """two_node implies wait_for_all; with no-quorum-policy=stop nothing starts."""
     world = after(tutorial(dialect), commit("property no-quorum-policy=stop"))
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
-    world = after(world, lambda stage: [deed(stage) for deed in off], wait(60))
+    world = after(world, lambda stage: [intervention(stage) for intervention in off], wait(60))
     if not read_statuses(world):
         return  # 1.1: nothing of the cluster is enabled at boot but pacemaker, see the next test
     view = read_statuses(world)["node1"]
@@ -141,7 +141,7 @@ def test_without_two_node_a_split_stops_both_sides() -> None:
     no_two = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
     restart = [stop_cluster("node1"), stop_cluster("node2"), start_pacemaker("node1"), start_pacemaker("node2")]
     world = after(tutorial(), commit("property no-quorum-policy=stop"), *no_two)
-    world = after(world, lambda stage: [deed(stage) for deed in restart], wait(40))
+    world = after(world, lambda stage: [intervention(stage) for intervention in restart], wait(40))
     assert find_running(world)["vip"] == ["node1"]
     world = after(world, fault("cut", between=["node1", "node2"]))
     assert find_running(world) == {"vip": [], "httpd": [], "ping": []}

@@ -59,9 +59,9 @@ CASES: dict[str, tuple[Callable[[], World], Deed]] = {
 
 @pytest.mark.parametrize("step", CASES)
 def test_operations_come_in_the_recorded_order_and_pace(step: str) -> None:
-    begin, deed = CASES[step]
+    begin, intervention = CASES[step]
     real, real_seconds = recorded(step)
-    ours, our_seconds = simulated(after(begin(), deed))
+    ours, our_seconds = simulated(after(begin(), intervention))
     assert ours == real
     assert our_seconds == pytest.approx(real_seconds, abs=1.6)
 
@@ -87,7 +87,7 @@ def test_without_quorum_the_recorded_stops_come() -> None:
     edits = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
     world = after(tutorial(), commit("property no-quorum-policy=stop"), *edits)
     cycle = [fault(kind, node=node) for kind in ("power-off", "power-on") for node in ("node1", "node2")]
-    world = after(world, lambda stage: [deed(stage) for deed in cycle])
+    world = after(world, lambda stage: [intervention(stage) for intervention in cycle])
     ours, _ = simulated(after(world, fault("cut", between=["node1", "node2"])))
     for resource in ("vip", "httpd"):
         assert [o for o in ours if o[1] == resource] == [o for o in real if o[1] == resource]
