@@ -177,7 +177,7 @@ class CibFile:
 
 
 class DisconnectedAccess(CibFile):
-    """`ClusterConnection` on a host where no cluster runs and no CIB file is named: every method raises NotConnected."""
+    """The connection on a host without a cluster or CIB file: every method raises `NotConnected`."""
 
     live = True
 

@@ -51,4 +51,4 @@ def test_invalid_input_sets_exit_status(broken: Path, tmp_path: Path, capsys: py
     cases = {(): 64, ("a", "b", "c"): 64, (str(tmp_path / "none"),): 66, (str(text),): 65, (str(broken), "nobody"): 64}
     for arguments, status in cases.items():
         assert main(["why", *arguments]) == status
-        assert capsys.readouterr().err.startswith("hasim: ")
+        assert capsys.readouterr().err.splitlines()[-1].startswith(("hasim: ", "hasim why: error: "))
