@@ -21,7 +21,7 @@ from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib, Unsupported
 from hasim.pacemaker.http_client import stop_client
 from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.services import find_services
+from hasim.pacemaker.service_availability import find_services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 

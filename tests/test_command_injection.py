@@ -13,7 +13,7 @@ from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES
 from hasim.importers.import_notes import iter_live_notes
 from hasim.lab.panels.commands import KINDS
-from hasim.lab.widgets.command_list import CommandList
+from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.tools.equivalents import translate_change
 from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS, document, group, primitive

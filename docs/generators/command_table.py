@@ -10,8 +10,8 @@ from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
-from hasim.tools.tool_registry import list_tools
 from hasim.tools.tool_spec import ToolSpec
+from hasim.tools.tool_spec_registry import list_tools
 from scripts import ROOT as PROJECT
 
 PAGE = PROJECT / "docs" / "commands.md"

@@ -20,7 +20,7 @@ from hasim.pacemaker.fencing.agents import FENCE_AGENTS
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT as CRM
 from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
-from hasim.tools.tool_registry import list_tools
+from hasim.tools.tool_spec_registry import list_tools
 from scripts import ROOT
 from tests.pacemaker.agents.real_agents import CASES
 from tests.support.conformance import load_baseline

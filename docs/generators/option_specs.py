@@ -16,7 +16,7 @@ import hasim.tools.pcs
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, list_commands
-from hasim.tools.tool_registry import list_tools
+from hasim.tools.tool_spec_registry import list_tools
 from scripts import ROOT
 
 __all__ = ["PAGE", "PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_page"]

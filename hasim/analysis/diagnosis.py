@@ -23,8 +23,8 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, read_statuses
 from hasim.pacemaker.corosync.conf import PATH
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH
-from hasim.pacemaker.primitives import list_primitives
-from hasim.pacemaker.services import Service, find_services
+from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
 from hasim.session.scenarios.options import QNETD_ADDRESS

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, CibError, parse_xml
-from hasim.explain.wording import describe_reason
+from hasim.explain.reason_text import describe_reason
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import read_status

@@ -10,8 +10,8 @@ from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance, find_sites
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecast
-from hasim.pacemaker.primitives import list_primitives
-from hasim.pacemaker.services import WATCHERS
+from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.service_availability import WATCHERS
 from hasim.session.scenarios.options import list_remote_nodes
 
 MAX_GROUPS: Final = 30

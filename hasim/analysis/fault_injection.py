@@ -14,7 +14,7 @@ from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.records import FenceRequestRecord, FenceSuccessRecord, MembershipRecord, TransitionRecord
-from hasim.pacemaker.services import PartKind, Service, ServiceMonitor, ServiceState
+from hasim.pacemaker.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
@@ -109,7 +109,7 @@ class ServiceOutcome:
     verdict: ServiceVerdict
     nodes: tuple[str, ...] = ()
     downtime: float | None = 0
-    conflict: PartKind | None = None
+    conflict: ServicePartKind | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +148,7 @@ class DowntimeMeter:
                 if not served.is_available:
                     self.downtime_ms[index] += elapsed
                     self.last_down_ms[index] = stage.time
-                if served.twice is PartKind.DATA:
+                if served.twice is ServicePartKind.DATA:
                     self.concurrent_writes.setdefault(index, served)
             self._since = stage.time
         self.current = self._watcher.assess(stage.machines, stage.network)
@@ -245,9 +245,11 @@ def _assess_outcomes(
         before, now = meter.initial[index], meter.current[index]
         downtime = meter.downtime_ms[index] / 1000
         writers = meter.concurrent_writes.get(index)
-        if writers is not None and before.twice is not PartKind.DATA:
+        if writers is not None and before.twice is not ServicePartKind.DATA:
             outcomes.append(
-                ServiceOutcome(service.name, ServiceVerdict.MULTIPLE_ACTIVE, writers.holders, downtime, PartKind.DATA)
+                ServiceOutcome(
+                    service.name, ServiceVerdict.MULTIPLE_ACTIVE, writers.holders, downtime, ServicePartKind.DATA
+                )
             )
         elif fence_loop or (flapping_since is not None and meter.last_down_ms[index] > flapping_since):
             outcomes.append(ServiceOutcome(service.name, ServiceVerdict.FLAPPING, now.by, downtime))

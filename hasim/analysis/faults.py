@@ -16,7 +16,7 @@ from hasim.linux.machine import PowerState
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib, read_status, unpack_cached
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.sbd.state import list_sbd_storage
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.host_requirements import HostRequirements

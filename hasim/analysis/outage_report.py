@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.analysis.advisories import ConfigAdvisory
+from hasim.analysis.avoidable_interruptions import AvoidableInterruption
 from hasim.analysis.diagnosis import Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
 from hasim.analysis.fault_injection import ServiceVerdict
@@ -16,7 +16,7 @@ from hasim.analysis.outage_search import OutageFinding, OutageSearch
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
-from hasim.pacemaker.services import find_stopped_ids
+from hasim.pacemaker.service_availability import find_stopped_ids
 
 MAX_UNGROUPED_FINDINGS: Final = 20
 """Above this number of single-fault findings, similar ones are grouped."""
@@ -56,7 +56,7 @@ class OutageReport:
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
     """Warnings from importing the configuration."""
-    advisories: tuple[ConfigAdvisory, ...] = ()
+    advisories: tuple[AvoidableInterruption, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)
     """The cause and remedy for the first inactive service."""
     unexplained: int = 0
@@ -164,7 +164,7 @@ def build_report(
     leaders = _group_similar(findings)
     selected = _select_for_diagnosis(findings, leaders)
     diagnoses: dict[int, Diagnosis] = {}
-    advisories: dict[str, ConfigAdvisory] = {}
+    advisories: dict[str, AvoidableInterruption] = {}
 
     def explained() -> Iterator[None]:
         for index, cause in zip(selected, search.diagnose((findings[index] for index in selected), lang), strict=True):

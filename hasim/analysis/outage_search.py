@@ -8,14 +8,14 @@ from dataclasses import dataclass, replace
 from itertools import chain
 from typing import Final
 
-from hasim.analysis.advisories import ConfigAdvisory, find_advisories
+from hasim.analysis.avoidable_interruptions import AvoidableInterruption, find_advisories
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
-from hasim.pacemaker.services import PartKind, find_unserved
+from hasim.pacemaker.service_availability import ServicePartKind, find_unserved
 from hasim.pacemaker.world import World
 from hasim.session import Session
 from hasim.session.inputs import SessionInput, format_session_file
@@ -190,12 +190,12 @@ class OutageSearch:
         """
         return self._runner.map(diagnose_trace, ((finding.trace, lang) for finding in findings))
 
-    def iter_advisories(self) -> Iterator[list[ConfigAdvisory]]:
+    def iter_advisories(self) -> Iterator[list[AvoidableInterruption]]:
         """Find settings that interrupt a service unnecessarily, such as a lack of stickiness.
 
         Returns
         -------
-        iterator of list of ConfigAdvisory
+        iterator of list of AvoidableInterruption
             One list per node, then one for clones and addresses.
         """
         return self._runner.map(find_advisories, (*self.nodes, ""))
@@ -221,7 +221,7 @@ class OutageSearch:
         return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
 
 
-HARMLESS_CONFLICTS: Final = (PartKind.PROGRAM,)
+HARMLESS_CONFLICTS: Final = (ServicePartKind.PROGRAM,)
 """Kinds of resources that can be active twice without affecting clients."""
 
 
@@ -240,7 +240,7 @@ def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:
 def _severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
     """Order data corruption first, then outages that clients notice, then shorter traces."""
     outcomes = finding.trace.outcomes
-    corrupts = any(outcome.conflict is PartKind.DATA for outcome in outcomes)
+    corrupts = any(outcome.conflict is ServicePartKind.DATA for outcome in outcomes)
     harmless = all(
         outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE and outcome.conflict in HARMLESS_CONFLICTS
         for outcome in outcomes

@@ -15,11 +15,11 @@ from typing import Any, Final
 
 from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib, Element
-from hasim.cib.cache import cache_by_identity
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import ProcessTable
-from hasim.pacemaker.daemon_state import NodeStack
+from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.world import MutableCluster, World
 
 _BOOLEAN_OPTIONS: Final = frozenset({"standby", "maintenance", "maintenance-mode"})
@@ -104,12 +104,12 @@ def _freeze(value: Any) -> Hashable:
     return leaf
 
 
-def _digest_stack(stack: NodeStack) -> Hashable:
+def _digest_stack(stack: NodeDaemonStates) -> Hashable:
     cib = stack.cib or stack.disk
     return _digest(normalize_stack(stack)), cib and _digest(_digest_cib(cib)), stack.cib is not None
 
 
-def normalize_stack(stack: NodeStack) -> Hashable:
+def normalize_stack(stack: NodeDaemonStates) -> Hashable:
     """Summarize the state of a node's daemons, excluding the CIB."""
     corosync, controller, attributes = stack.corosync, stack.controller, stack.attributes
     ring = corosync and (frozenset(corosync.members), corosync.quorate, corosync.waiting, corosync.expected)

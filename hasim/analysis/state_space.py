@@ -17,7 +17,7 @@ from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inje
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
 from hasim.pacemaker.http_client import stop_client
-from hasim.pacemaker.services import Service, find_services
+from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 from hasim.session.inputs import SessionInput
@@ -50,7 +50,7 @@ class InjectionSummary:
         return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
 
 
-class PathHolder(Protocol):
+class HasEventPath(Protocol):
     """Anything that identifies a state by its event path."""
 
     @property
@@ -58,7 +58,7 @@ class PathHolder(Protocol):
         """The events from the initial world."""
 
 
-HolderT = TypeVar("HolderT", bound=PathHolder)
+HolderT = TypeVar("HolderT", bound=HasEventPath)
 TaskT = TypeVar("TaskT")
 ResultT = TypeVar("ResultT")
 
@@ -171,7 +171,7 @@ class InjectionRunner:
         self.injection_count += 1
         self._results[path, event] = summary
 
-    def iter_next_events(self, nodes: Iterable[PathHolder]) -> Iterator[tuple[Disturbance, ...]]:
+    def iter_next_events(self, nodes: Iterable[HasEventPath]) -> Iterator[tuple[Disturbance, ...]]:
         """Yield the applicable events for each search node."""
         return self.map(StateSpace.list_next_events, (node.path for node in nodes))
 

@@ -44,7 +44,7 @@ def sanitize_id(text: str) -> str:
     return _OTHER.sub(".", text)
 
 
-class References:
+class ElementIdIndex:
     """A lazily built index of a document's elements by tag and id."""
 
     __slots__ = ("_index", "_root")

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.rule import RuleContext, evaluate_rule
 from hasim.cib.score import parse_score
 

@@ -11,7 +11,7 @@ from hasim.cib.dates import add_period, matches_date_spec, parse_date
 from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
-from hasim.cib.ids import References
+from hasim.cib.ids import ElementIdIndex
 from hasim.cib.values import parse_integer
 
 _MAX_DEPTH = 200
@@ -30,7 +30,7 @@ class RuleContext:
 
     now: int
     """Epoch seconds."""
-    references: References
+    references: ElementIdIndex
     attributes: Mapping[str, str] = field(default_factory=dict)
     """Node attributes."""
     agent: tuple[str, str, str] | None = None

@@ -16,7 +16,7 @@ from textwrap import fill
 
 import hasim
 from hasim.cib import CibError, Unsupported
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, print_error
 
 logger = logging.getLogger(__name__)
@@ -113,7 +113,7 @@ def _dispatch(arguments: list[str]) -> int:
         module_name, summary = COMMANDS[name]
         command = import_module(f"{__name__}.{module_name}")
         examples = "".join(f"\n  {line}" for line in command.EXAMPLES)
-        parser = ArgumentParser(f"hasim {name}", summary, f"examples:{examples}")
+        parser = CommandParser(f"hasim {name}", summary, f"examples:{examples}")
         command.add_arguments(parser)
         return int(command.run(parser.parse_intermixed_args(rest)))
     if name == "help" or name.startswith("-"):
@@ -125,13 +125,13 @@ def _dispatch(arguments: list[str]) -> int:
     return run_tool(name, rest)
 
 
-def _build_main_parser() -> ArgumentParser:
+def _build_main_parser() -> CommandParser:
     from hasim.tools import PROGRAMS
 
     programs = " ".join(name for name in PROGRAMS if name.startswith(("crm", "cib", "attrd", "pcs")))
     listing = fill(f"Programs: {programs}", 78, initial_indent="  ", subsequent_indent="    ")
     summary = "Learn and analyze Pacemaker and Corosync clusters with a simulator."
-    parser = ArgumentParser("hasim", summary, EPILOG.format(programs=listing))
+    parser = CommandParser("hasim", summary, EPILOG.format(programs=listing))
     parser.add_argument("--version", action="version", version=f"hasim {hasim.__version__}")
     subparsers = parser.add_subparsers(title="commands", metavar="COMMAND")
     for name, (_, description) in COMMANDS.items():

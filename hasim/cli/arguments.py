@@ -10,7 +10,7 @@ from typing import Any
 from hasim.i18n import LANGUAGES
 
 
-class ArgumentParser(argparse.ArgumentParser):
+class CommandParser(argparse.ArgumentParser):
     """A parser that keeps the line breaks of its examples."""
 
     def __init__(self, prog: str, description: str = "", epilog: str = "", **options: Any) -> None:

@@ -13,7 +13,7 @@ from hasim.analysis.availability.report import (
     format_json,
     format_text,
 )
-from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     Deadline,
     ExitStatus,
@@ -35,7 +35,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     defaults = AvailabilityOptions()
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)

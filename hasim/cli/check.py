@@ -9,7 +9,7 @@ from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckO
 from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.formatters.outages_json_junit import parse_baseline
 from hasim.cli import console
-from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.input_files import (
     CONFIG_HELP,
     load_config,
@@ -26,7 +26,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.usage = "%(prog)s FILE [options]\n       %(prog)s OLD NEW [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)

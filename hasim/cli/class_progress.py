@@ -10,12 +10,12 @@ from pathlib import Path
 
 from rich.console import Console
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     ExitStatus,
 )
 from hasim.course.grading.autograde import grade_session
-from hasim.course.grading.progress import SavedSessionFile, format_progress_table, summarize_progress
+from hasim.course.grading.class_progress import SavedSessionFile, format_progress_table, summarize_progress
 from hasim.course.grading.submissions import find_submissions
 from hasim.host_files import read_text
 
@@ -28,7 +28,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("folder", metavar="FOLDER", help="contains one folder of autosaved sessions per learner")
     parser.add_argument("--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until Ctrl-C")

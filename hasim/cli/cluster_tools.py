@@ -15,7 +15,7 @@ def run_tool(name: str, arguments: list[str]) -> int:
     """Run a cluster tool on the file named by ``CIB_file``, and save the file if the tool changed the CIB."""
     from hasim.linux.programs import registry
     from hasim.linux.programs.context import ProgramContext
-    from hasim.tools.cib_file import CibFile, DisconnectedAccess
+    from hasim.tools.cib_file import CibFile, NoClusterConnection
 
     program = registry.lookup(name)
     if program is None:
@@ -23,7 +23,7 @@ def run_tool(name: str, arguments: list[str]) -> int:
     path = os.environ.get("CIB_file", "")
     try:
         dialect = Dialect.parse(os.environ.get("HASIM_DIALECT", "2.1"))
-        cluster = CibFile(read_text(path)) if path else DisconnectedAccess()
+        cluster = CibFile(read_text(path)) if path else NoClusterConnection()
     except OSError as error:
         raise CommandError(f"{path}: {error.strerror or error}", ExitStatus.NO_INPUT) from error
     except ValueError as error:

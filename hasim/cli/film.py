@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from argparse import Namespace
 
-from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
@@ -25,7 +25,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     number = make_number_type(int, allow_zero=True)
     add_session_argument(parser)

@@ -6,7 +6,7 @@ import sys
 from argparse import Namespace
 from io import TextIOWrapper
 
-from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
@@ -26,7 +26,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("folders", metavar="FOLDER", nargs="+", help="contains one session file or folder per learner")
     parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number")

@@ -6,7 +6,7 @@ from argparse import Namespace
 from functools import partial
 from pathlib import Path
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
@@ -26,7 +26,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument(
         "paths", metavar="PATH", nargs="+", type=Path, help="pe-input files, or folders that contain them"

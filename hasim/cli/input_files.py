@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import escape_control_characters, print_error, report_read_errors, show_progress
 from hasim.host_files import read_text
 from hasim.session import Session, SessionError
@@ -28,7 +28,7 @@ def load_config(path: str, lang: str, *, runs: bool = True) -> ImportedConfig:
     return config
 
 
-def add_session_argument(parser: ArgumentParser) -> None:
+def add_session_argument(parser: CommandParser) -> None:
     """Add the positional argument for a saved session."""
     parser.add_argument("session", metavar="SESSION", help="a session file (*.jsonl) or a share link")
 

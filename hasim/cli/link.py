@@ -5,7 +5,7 @@ from __future__ import annotations
 from argparse import Namespace
 from importlib.metadata import metadata
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
@@ -23,7 +23,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("--owner", default="", help="owner of the GitHub repository (default: from pyproject.toml)")
     parser.add_argument("--name", default="", help="name of the repository (default: from pyproject.toml)")

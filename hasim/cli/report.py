@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from argparse import Namespace
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     ExitStatus,
     report_write_errors,
@@ -24,7 +24,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     add_session_argument(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session's name with .html)")

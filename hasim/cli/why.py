@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from argparse import Namespace
 
-from hasim.cli.arguments import ArgumentParser
+from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
@@ -25,7 +25,7 @@ EXAMPLES = (
 )
 
 
-def add_arguments(parser: ArgumentParser) -> None:
+def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("file", metavar="FILE", help="a CIB with its status section, as from cibadmin --query")
     parser.add_argument(

@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 from hasim.i18n import Message, translate
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.world import World
 from hasim.session import Session, SessionError
 from hasim.session.inputs import FORMAT_VERSION

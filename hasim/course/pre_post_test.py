@@ -10,7 +10,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Inputs
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import NODES, kill_httpd
+from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
 
 BEFORE, AFTER = "before", "after"

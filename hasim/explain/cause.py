@@ -23,7 +23,7 @@ class CauseDepth(IntEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class CauseLink:
+class ResourceDependency:
     """A dependency through which one resource's problem affects another. Its message is ``link.<key>``."""
 
     key: str
@@ -53,7 +53,7 @@ class Cause:
     edit: CibEdit = field(repr=False, compare=False)
     nodes: tuple[str, ...] = ()
     remedies: tuple[RemedyChange, ...] = field(default=(), compare=False)
-    links: tuple[CauseLink, ...] = ()
+    links: tuple[ResourceDependency, ...] = ()
     elements: tuple[str, ...] = field(default=(), compare=False)
     depth: CauseDepth = CauseDepth.STATE
 
@@ -67,7 +67,7 @@ class Cause:
         fields = {"count": len(self.nodes), **self.fields}
         return translate(f"because.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
-    def with_link(self, link: CauseLink) -> Cause:
+    def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with a link prepended."""
         return replace(self, links=(link, *self.links))
 

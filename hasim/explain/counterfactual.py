@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
-from hasim.explain.predicted_state import PredictedState, TransitionPrediction
+from hasim.explain.transition_prediction import PredictedResourceRoles, TransitionPrediction
 from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
 
-StatePredicate = Callable[[PredictedState], bool]
+StatePredicate = Callable[[PredictedResourceRoles], bool]
 """Whether the problem is solved in a state."""
 
 SufficiencyTest = Callable[[Sequence[Cause]], bool]
@@ -26,10 +26,12 @@ class CounterfactualRunner:
 
     def __init__(self, scheduler: WhatIfScheduler, baseline: TransitionPrediction, resource: str) -> None:
         self._scheduler, self._resource = scheduler, resource
-        self._cache: dict[frozenset[object], PredictedState | None] = {frozenset(): baseline.get_state(resource)}
+        self._cache: dict[frozenset[object], PredictedResourceRoles | None] = {
+            frozenset(): baseline.get_state(resource)
+        }
         self.runs_left = count_affordable_runs(baseline.cluster, _WORK_LIMIT, _MIN_RUNS, _MAX_RUNS)
 
-    def predict_without(self, causes: Sequence[Cause]) -> PredictedState | None:
+    def predict_without(self, causes: Sequence[Cause]) -> PredictedResourceRoles | None:
         """Return the state without these causes, or None if the CIB is invalid or no runs are left."""
         key = frozenset((*cause.identity, cause.nodes) for cause in causes)
         if key not in self._cache and self.runs_left > 0:

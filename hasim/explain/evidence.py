@@ -9,10 +9,10 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.explain.cause import Cause
-from hasim.explain.wording import describe_result
+from hasim.explain.reason_text import describe_result
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.schema import CibSchema

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from hasim.explain.cause import Cause, CauseLink
+from hasim.explain.cause import Cause, ResourceDependency
 from hasim.explain.remedies import Remedy
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
@@ -187,7 +187,7 @@ class Explanation:
 
 def describe_links(causes: Iterable[Cause], lang: str) -> str:
     """Describe up to three distinct links through which the causes affect the resource."""
-    links: dict[CauseLink, None] = {}
+    links: dict[ResourceDependency, None] = {}
     for cause in causes:
         for link in cause.links:
             links.setdefault(link)

@@ -8,9 +8,9 @@ from hasim.cib import Cib
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
+from hasim.explain.reason_text import describe_reason
 from hasim.explain.remedies import Remedy
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
-from hasim.explain.wording import describe_reason
 from hasim.i18n import format_list, translate
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.node import Node

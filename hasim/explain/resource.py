@@ -14,17 +14,17 @@ from hasim.explain.causes.placement import explain_placement
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
-from hasim.explain.predicted_state import (
-    PredictedState,
-    TransitionPrediction,
-    count_expected_instances,
-    resolve_primitives,
-)
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
 from hasim.explain.remedies.changes import assess_risk, combine_edits
 from hasim.explain.remedies.remedy import prefer_safe_remedies
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.transition_prediction import (
+    PredictedResourceRoles,
+    TransitionPrediction,
+    count_expected_instances,
+    resolve_primitives,
+)
 from hasim.explain.what_if import WhatIfScheduler
 from hasim.i18n import format_list
 from hasim.pacemaker.scheduler import schedule
@@ -106,7 +106,7 @@ class ResourceStatus:
     """A primitive with its state and situation. `is_resolved` tests whether another state solves the problem."""
 
     leaf: Primitive
-    state: PredictedState
+    state: PredictedResourceRoles
     situation: str
     is_resolved: StatePredicate
 

@@ -8,7 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.cib.score import format_score
-from hasim.explain.wording import describe_reason
+from hasim.explain.reason_text import describe_reason
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.pacemaker.scheduler import Decision, schedule

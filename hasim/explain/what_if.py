@@ -9,8 +9,8 @@ from functools import reduce
 
 from hasim.cib import Cib, CibError
 from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 CibEdit = Callable[[Cib], Cib]
 

@@ -8,9 +8,9 @@ from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_node
-from hasim.explain.predicted_state import resolve_primitives
 from hasim.explain.resource import explain_resource, find_problem_resources
 from hasim.explain.runtime_facts import infer_runtime_facts
+from hasim.explain.transition_prediction import resolve_primitives
 from hasim.i18n import translate
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster

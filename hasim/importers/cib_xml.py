@@ -9,11 +9,11 @@ from hasim.cib import Cib, CibError, Dialect, Element, parse_xml
 from hasim.cib.status import HistoryEntry
 from hasim.cib.timestamp import read_timestamp
 from hasim.importers.errors import ConfigImportError
-from hasim.pacemaker.scheduler.cluster import ResourceHistory, WorkingSet
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
 from hasim.pacemaker.scheduler.history.parameter_changes import device_digests, operation_parameters
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import ResourceHistory, WorkingSet
 from hasim.tools.working_set import has_legacy_failures
 
 _SECTIONS: Final = ("resources", "nodes", "constraints", "crm_config")

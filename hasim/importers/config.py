@@ -32,7 +32,7 @@ from hasim.importers.scheduler_forecast import (
     list_nodes,
     simulate_startup,
 )
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 from hasim.session.scenarios.options import MAX_NODES, NON_MEMBER_TYPES, is_host_name
 from hasim.tools.crmsh.formatter.configuration import format_configuration

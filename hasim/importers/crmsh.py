@@ -11,9 +11,9 @@ from hasim.cib import Cib, Element
 from hasim.cib.ids import is_id, sanitize_id
 from hasim.cib.secrets import mask_text
 from hasim.importers.errors import ConfigImportError
+from hasim.tools.crmsh.diagnostics import Severity
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load_statements
-from hasim.tools.crmsh.message import Severity
 from hasim.tools.crmsh.parser.statement import KEYWORDS
 
 BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")

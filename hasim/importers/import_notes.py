@@ -11,7 +11,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, has_message, translate
 from hasim.linux.shell_quoting import quote_command
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
     ADDRESS_AGENTS,

@@ -10,7 +10,7 @@ from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 from hasim.session.scenarios.options import MAX_NODES, is_host_name
 from hasim.tools.pcs.invocation import tolerate_unknown_agents

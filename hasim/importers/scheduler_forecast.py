@@ -9,11 +9,11 @@ from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.explain.what_if import CibEdit, WhatIfScheduler
 from hasim.pacemaker.daemons.status_edits import put_attribute
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.summary import TransitionSummary
 from hasim.pacemaker.scheduler.summary_text import summary_lines
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.injection import Injections, inject
 from hasim.pacemaker.simulate.transition import simulate_transition
 

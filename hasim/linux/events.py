@@ -23,7 +23,7 @@ class UnitEvent(NamedTuple):
     unit: str
 
 
-class BootDue(NamedTuple):
+class BootCompletionDue(NamedTuple):
     """The machine has been powered on long enough to boot."""
 
 
@@ -31,7 +31,7 @@ class MachineBooted(NamedTuple):
     """The machine has booted."""
 
 
-class ShutdownDue(NamedTuple):
+class ShutdownCheckDue(NamedTuple):
     """A shutdown checks whether all units have stopped; ``again`` means a reboot."""
 
     again: bool

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.linux.events import BootDue, MachineBooted, MachineOff, NetworkChanged, ShutdownDue
+from hasim.linux.events import BootCompletionDue, MachineBooted, MachineOff, NetworkChanged, ShutdownCheckDue
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.kernel_modules import list_boot_modules, with_modules
@@ -32,7 +32,7 @@ def power_off(stage: MutableWorld, node: str) -> None:
     for state in machine.units.values():
         if state.timer:
             stage.cancel(state.timer)
-    for event in stage.list_pending(BootDue):
+    for event in stage.list_pending(BootCompletionDue):
         if event.node == node:
             stage.cancel(event.number)
     stage.machines[node] = without_power(machine)
@@ -71,7 +71,7 @@ def power_on(stage: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
     machine = stage.machines[node]
     if machine.power is PowerState.OFF and not machine.broken:
         stage.machines[node] = replace(machine, power=PowerState.BOOTING)
-        stage.schedule(boot, BootDue(), node)
+        stage.schedule(boot, BootCompletionDue(), node)
 
 
 def power_reset(stage: MutableWorld, node: str) -> None:
@@ -86,8 +86,8 @@ def with_kernel(machine: Machine) -> Machine:
     return systemd.reload_unit_files(replace(machine, power=PowerState.ON, processes=ProcessTable({1: first})))
 
 
-@on(BootDue)
-def _boot(stage: MutableWorld, event: ScheduledEvent[BootDue]) -> None:
+@on(BootCompletionDue)
+def _boot(stage: MutableWorld, event: ScheduledEvent[BootCompletionDue]) -> None:
     machine = with_kernel(stage.machines[event.node])
     machine = with_modules(machine, list_boot_modules(machine.files), stage.now)
     selinux = _configured_selinux(machine)
@@ -112,11 +112,11 @@ def shut_down(stage: MutableWorld, node: str, *, again: bool) -> None:
     """Shut down as ``poweroff`` or, with ``again``, as ``reboot``: stop all units in order, then cut the power."""
     active = [name for name, state in stage.machines[node].units.items() if state.active == "active"]
     systemd.stop_all(stage, node, active)
-    stage.schedule(0, ShutdownDue(again), node)
+    stage.schedule(0, ShutdownCheckDue(again), node)
 
 
-@on(ShutdownDue)
-def _shutdown(stage: MutableWorld, event: ScheduledEvent[ShutdownDue]) -> None:
+@on(ShutdownCheckDue)
+def _shutdown(stage: MutableWorld, event: ScheduledEvent[ShutdownCheckDue]) -> None:
     """Cut the power when no stop job is left; until then, check again every 100 ms."""
     if systemd.is_busy(stage, event.node):
         stage.schedule(100, event.data, event.node)

@@ -15,12 +15,12 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.agents import find_agent, is_running
 from hasim.pacemaker.daemon_state import list_internal_resources
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
-from hasim.pacemaker.primitives import list_instance_parameters, list_primitives
-from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.primitive_lookup import list_instance_parameters, list_primitives
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import MutableCluster, World
 
 Table = dict[str, dict[str, str]]

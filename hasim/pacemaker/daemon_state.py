@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.transition import GraphAction, Transition
 
 if TYPE_CHECKING:
     from hasim.pacemaker.corosync.conf import CorosyncConf
-    from hasim.pacemaker.fencing.state import Fencer
+    from hasim.pacemaker.fencing.state import FencerState
     from hasim.pacemaker.sbd.state import SbdDaemon
     from hasim.pacemaker.world import MutableCluster
 
@@ -270,7 +270,7 @@ class ControllerState:
 
 
 @dataclass(frozen=True, slots=True)
-class NodeStack:
+class NodeDaemonStates:
     """All cluster software of one node.
 
     ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by number; both survive a reboot.
@@ -283,7 +283,7 @@ class NodeStack:
     executor: ExecutorState | None = None
     attributes: AttrdState | None = None
     controller: ControllerState | None = None
-    fencer: Fencer | None = None
+    fencer: FencerState | None = None
     remoted: RemotedState | None = None
     sbd: SbdDaemon | None = None
     disk: Cib | None = None
@@ -292,7 +292,7 @@ class NodeStack:
     replies: int = 0
 
 
-def list_internal_resources(stack: NodeStack) -> frozenset[str]:
+def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
     """Return the resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
     connections = stack.controller.connections if stack.controller is not None else {}

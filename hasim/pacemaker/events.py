@@ -67,7 +67,7 @@ class TokenLost(ProcessTimer):
     """The token has timed out."""
 
 
-class RingDue(NamedTuple):
+class RingFormationDue(NamedTuple):
     """The nodes in ``group`` form a ring; ``announced`` is a node that said it would leave."""
 
     group: tuple[str, ...]
@@ -115,7 +115,7 @@ class RespawnDue(NamedTuple):
     role: str
 
 
-class PanicDue(ResetTimer):
+class FailFastResetDue(ResetTimer):
     """``PCMK_fail_fast`` resets the machine."""
 
 
@@ -176,11 +176,11 @@ class DcDeadtimeExpired(ProcessTimer):
     """``dc-deadtime`` has passed without a DC."""
 
 
-class ElectionDue(NamedTuple):
+class ElectionCountDue(NamedTuple):
     """The votes of a DC election are counted."""
 
 
-class JoinDue(NamedTuple):
+class JoinRoundEndDue(NamedTuple):
     """A join round ends; ``takeover`` is true for the first round of a new DC."""
 
     takeover: bool
@@ -410,7 +410,7 @@ class SbdStartDue(ProcessTimer):
     """sbd looks for its disks."""
 
 
-class SbdSlotsDue(ProcessTimer):
+class SbdSlotAllocationDue(ProcessTimer):
     """sbd allocates its message slots."""
 
 

@@ -19,14 +19,14 @@ from hasim.linux.mount_table import list_mounts, remove_mount
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.agents import find_agent, is_running
-from hasim.pacemaker.primitives import read_parameters
+from hasim.pacemaker.primitive_lookup import read_parameters
 from hasim.pacemaker.world import World
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
 
 
 @dataclass(frozen=True, slots=True)
-class AddressTarget:
+class AddressFaultTarget:
     """An address that a resource needs, and the interface that has it."""
 
     ip: str
@@ -35,20 +35,20 @@ class AddressTarget:
 
 
 @dataclass(frozen=True, slots=True)
-class StateFileTarget:
+class StateFileFaultTarget:
     """A file that a resource needs."""
 
     path: str
 
 
 @dataclass(frozen=True, slots=True)
-class MountTarget:
+class MountFaultTarget:
     """A mount that a resource needs."""
 
     directory: str
 
 
-FaultTarget = Process | AddressTarget | StateFileTarget | MountTarget
+FaultTarget = Process | AddressFaultTarget | StateFileFaultTarget | MountFaultTarget
 
 
 def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarget | None:
@@ -82,13 +82,16 @@ def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterato
     for interface in machine.interfaces:
         for address in interface.addresses:
             if not address.permanent:
-                yield AddressTarget(address.ip, address.prefix, interface.name), machine.without_address(address.ip)
+                yield (
+                    AddressFaultTarget(address.ip, address.prefix, interface.name),
+                    machine.without_address(address.ip),
+                )
     for mount in list_mounts(machine):
-        yield MountTarget(mount.directory), remove_mount(machine, mount)
+        yield MountFaultTarget(mount.directory), remove_mount(machine, mount)
     named = set(parameters.values())
     for path, entry in machine.files.entries.items():
         if entry.kind is FileType.FILE and (path.startswith(_VOLATILE) or path in named):
-            yield StateFileTarget(path), machine.without_file(path)
+            yield StateFileFaultTarget(path), machine.without_file(path)
 
 
 def find_pid_file(machine: Machine, process: Process) -> str:
@@ -107,11 +110,11 @@ def build_break_command(primitive: Element, node: str, world: World) -> str | No
     match find_fault_target(world, node, primitive):
         case Process() as process:
             return build_signal_command(process, world.machines[node], "9")
-        case AddressTarget(ip, prefix, interface):
+        case AddressFaultTarget(ip, prefix, interface):
             return quote_command("ip", "addr", "del", f"{ip}/{prefix}", "dev", interface)
-        case MountTarget(directory):
+        case MountFaultTarget(directory):
             return quote_command("umount", "-l", directory)
-        case StateFileTarget(path):
+        case StateFileFaultTarget(path):
             return quote_command("rm", "-f", path)
     return None
 

@@ -16,7 +16,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.services.httpd import request
 from hasim.linux.world import EventRecord, ScheduledEvent
 from hasim.pacemaker import events
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.records import ClientRecord
 from hasim.pacemaker.world import MutableCluster
 

@@ -22,9 +22,9 @@ from hasim.pacemaker.agents.stub import StubAgent
 from hasim.pacemaker.agents.systemd import SystemdUnit
 from hasim.pacemaker.daemon_state import list_internal_resources
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command, find_fault_target, find_pid_file
-from hasim.pacemaker.primitives import read_parameters
-from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.primitive_lookup import read_parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Resource
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import World
 
 

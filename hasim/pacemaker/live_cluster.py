@@ -1,4 +1,4 @@
-"""The connection through which a program on one node reaches the live cluster; see :mod:`hasim.cib.connection`."""
+"""The implementation of `ClusterConnection` for a program on a node of the simulated cluster."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hasim.pacemaker.daemons.cleanup import request_delete, request_failure, req
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.dispatch import clear_fail_counts
 from hasim.pacemaker.fencing.client import FencerClient
-from hasim.pacemaker.primitives import find_primitive_reference
+from hasim.pacemaker.primitive_lookup import find_primitive_reference
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.unsupported import reject_unsupported
 from hasim.pacemaker.world import MutableCluster

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from hasim.cib import Cib, Element, Unsupported
 from hasim.linux.machine import Machine
 from hasim.pacemaker.agents import find_agent
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 
 MAX_CLONE_INSTANCES = 100
 MAX_INSTANCES = 500

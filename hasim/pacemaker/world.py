@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from hasim.linux import mutable_world, world
-from hasim.pacemaker.daemon_state import NodeStack
+from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.sbd.disk import SbdDisk
 
 
@@ -48,7 +48,7 @@ class World(world.World):
     ``setup_transitions`` records the transitions that started the scenario's resources before time 0.
     """
 
-    stacks: Mapping[str, NodeStack] = field(default_factory=dict)
+    stacks: Mapping[str, NodeDaemonStates] = field(default_factory=dict)
     stub_agents: frozenset[str] = frozenset()
     imported_status: ImportedStatus = ImportedStatus()
     disks: Mapping[str, SbdDisk] = field(default_factory=dict)
@@ -63,7 +63,7 @@ class MutableCluster(mutable_world.MutableWorld):
         self.world: World = world
         self.stub_agents = world.stub_agents
         self.imported_status = world.imported_status
-        self.stacks: dict[str, NodeStack] = dict(world.stacks)
+        self.stacks: dict[str, NodeDaemonStates] = dict(world.stacks)
         self.disks: dict[str, SbdDisk] = dict(world.disks)
 
     def freeze(self, **more: Any) -> World:

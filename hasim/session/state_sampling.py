@@ -23,14 +23,14 @@ from hasim.pacemaker.cluster_status import (
     unpack_cached,
 )
 from hasim.pacemaker.daemon_state import list_internal_resources
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.scheduler.resource import Bundle, Clone
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.services import (
-    MachineActivity,
+from hasim.pacemaker.service_availability import (
     Service,
     ServicePart,
     ServiceState,
+    ServingPrimitives,
     assess_service,
     has_same_resources,
     read_activity,
@@ -80,7 +80,7 @@ class StateSampler:
         self._configuration: Element | None = None
         self._catalog = ResourceCatalog()
         self._has_date_rules = False
-        self._machines: dict[str, tuple[Machine, MachineActivity, frozenset[str]]] = {}
+        self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
         self._assessed: object = None
         self._down: dict[str, str] = {}
 
@@ -93,7 +93,7 @@ class StateSampler:
         for node, machine in world.machines.items():
             state, running = self._inspect(machine)
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
-            activity[node] = MachineActivity(state.serving | devices, state.promoted)
+            activity[node] = ServingPrimitives(state.serving | devices, state.promoted)
             for name in sorted(running | devices):
                 role = "Promoted" if name in state.promoted else "Unpromoted"
                 roles[name, node] = role if name in catalog.promotable else "Started"
@@ -130,7 +130,7 @@ class StateSampler:
         if catalog != self._catalog:
             self._catalog, self._machines, self._assessed = catalog, {}, None
 
-    def _inspect(self, machine: Machine) -> tuple[MachineActivity, frozenset[str]]:
+    def _inspect(self, machine: Machine) -> tuple[ServingPrimitives, frozenset[str]]:
         cached = self._machines.get(machine.name)
         if cached is not None and has_same_resources(cached[0], machine):
             _, activity, running = cached
@@ -143,7 +143,7 @@ class StateSampler:
         return activity, running
 
 
-def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, MachineActivity]) -> str:
+def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
     if served.by:
         return "multiple active"
     if assess_service(service, activity, ()).by:

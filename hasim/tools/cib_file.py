@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import ClusterMember, NotConnectedError, PacemakerdStatus
+from hasim.cib.cluster_connection import ClusterMember, NotConnectedError, PacemakerdStatus
 
 
 class MemoryFiles:
@@ -176,7 +176,7 @@ class CibFile:
         raise NotConnectedError("corosync")
 
 
-class DisconnectedAccess(CibFile):
+class NoClusterConnection(CibFile):
     """The connection on a host without a cluster or CIB file: every method raises `NotConnected`."""
 
     live = True

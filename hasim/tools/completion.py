@@ -23,8 +23,8 @@ from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, find_command, format_main_usage, format_usage, list_next_words
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
 from hasim.tools.shell_runner import PATH
-from hasim.tools.tool_registry import get_tool
 from hasim.tools.tool_spec import ToolSpec
+from hasim.tools.tool_spec_registry import get_tool
 
 _SEPARATORS = re.compile(r"\|\||&&|[;|&(`\n]|\$\(")
 _NODE_OPTIONS = ("node", "host", "node-up", "node-down", "node-fail", "status", "fence", "reboot", "unfence", "confirm")

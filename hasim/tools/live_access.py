@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib.connection import ClusterMember, NotConnectedError, PacemakerdStatus
+from hasim.cib.cluster_connection import ClusterMember, NotConnectedError, PacemakerdStatus
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.pacemaker.live_cluster import LiveCluster
 from hasim.pacemaker.world import MutableCluster
 
 
-class LiveAccess(LiveCluster):
+class LiveClusterConnection(LiveCluster):
     """`ClusterConnection` for a program that runs on a simulated node."""
 
     error = NotConnectedError

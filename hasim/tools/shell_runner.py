@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from hasim.cib import CibError, Unsupported
-from hasim.cib.connection import ClusterConnection
+from hasim.cib.cluster_connection import ClusterConnection
 from hasim.i18n.display import display_text, truncate
 from hasim.linux.execution_budget import BudgetExceeded, NestingTooDeep, limit_execution, spend
 from hasim.linux.filesystem import FileSystem, normalize_path
@@ -29,7 +29,7 @@ from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import MutableCluster
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crmsh.agents import use_extra_agents
-from hasim.tools.live_access import LiveAccess, NodeContext
+from hasim.tools.live_access import LiveClusterConnection, NodeContext
 
 _SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
 _ENDING = {"crm": 0.12, "pcs": 0.07}
@@ -298,10 +298,10 @@ class MachineHost:
     def _connect(self, environment: Mapping[str, str], state: ShellState) -> tuple[ClusterConnection, str]:
         """Return the cluster access and the path in `CIB_file`, which is empty for the running cluster."""
         if not environment.get("CIB_file"):
-            return LiveAccess(self.stage, self.node), ""
+            return LiveClusterConnection(self.stage, self.node), ""
         path = normalize_path(environment["CIB_file"], state.cwd)
         if not self.tree.is_file(path):
-            return LiveAccess(self.stage, self.node), ""
+            return LiveClusterConnection(self.stage, self.node), ""
         return CibFile(self.tree.read(path)), path
 
     def _make_context(

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
 from hasim.pacemaker.scheduler.history.failcount import PREFIX
-from hasim.pacemaker.scheduler.history.outcome import RECORDED_TASKS
+from hasim.pacemaker.scheduler.history.result_codes import RECORDED_TASKS
 from hasim.pacemaker.scheduler.model import WorkingSet
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location

@@ -16,7 +16,7 @@ from typing import Any, Final
 
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
-from hasim.pacemaker.services import find_services
+from hasim.pacemaker.service_availability import find_services
 from hasim.session import Session
 
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.analysis.advisories import ConfigAdvisory
+from hasim.analysis.avoidable_interruptions import AvoidableInterruption
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
 
@@ -43,7 +43,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
-def collect_advisories(text: str) -> list[ConfigAdvisory]:
+def collect_advisories(text: str) -> list[AvoidableInterruption]:
     return [item for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for item in some]
 
 

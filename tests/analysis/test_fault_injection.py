@@ -24,7 +24,7 @@ from hasim.cib import Cib
 from hasim.importers import parse_config
 from hasim.pacemaker import events
 from hasim.pacemaker.records import TransitionRecord
-from hasim.pacemaker.services import PartKind, ServiceMonitor, find_services
+from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind, find_services
 from hasim.pacemaker.settle import LIMIT
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
@@ -95,11 +95,11 @@ def test_inapplicable_event_returns_none(world: World) -> None:
 
 
 def test_conflict_distinguishes_data_from_address(world: World) -> None:
-    assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is PartKind.ADDRESS
+    assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is ServicePartKind.ADDRESS
     disks = build_world(DATA)
-    assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is PartKind.DATA
+    assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is ServicePartKind.DATA
     # An unplugged node is unreachable, but can still write to the shared disk.
-    assert inject_outcome(disks, Disturbance("unplug", find_provider(disks))).conflict is PartKind.DATA
+    assert inject_outcome(disks, Disturbance("unplug", find_provider(disks))).conflict is ServicePartKind.DATA
 
 
 def find_provider(world: World) -> str:
@@ -112,7 +112,7 @@ def test_two_promoted_instances_conflict_on_data() -> None:
     outcome = inject_outcome(world, Disturbance("cut", "a", "b"))
     assert (outcome.verdict, outcome.conflict, outcome.nodes) == (
         ServiceVerdict.MULTIPLE_ACTIVE,
-        PartKind.DATA,
+        ServicePartKind.DATA,
         ("a", "b"),
     )
 

@@ -14,7 +14,7 @@ from hasim.analysis.formatters.outages_text import MAX_GROUPED_FINDINGS, format_
 from hasim.analysis.outage_report import MAX_UNGROUPED_FINDINGS, build_report
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
-from hasim.pacemaker.services import PartKind
+from hasim.pacemaker.service_availability import ServicePartKind
 
 NODES = "abcdefg"
 """Enough nodes for their pairs to exceed the limit on ungrouped findings."""
@@ -53,12 +53,12 @@ def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
 
 def test_condensed_table_accounts_for_all_faults() -> None:
     def row(
-        event: Disturbance, verdict: ServiceVerdict, waited: float = 0, kind: PartKind | None = None
+        event: Disturbance, verdict: ServiceVerdict, waited: float = 0, kind: ServicePartKind | None = None
     ) -> FailoverRow:
         return FailoverRow(event, (ServiceOutcome(f"on-{event.node}", verdict, ("a",), waited, kind),))
 
     cuts = [
-        row(Disturbance("cut", *pair), ServiceVerdict.MULTIPLE_ACTIVE, kind=PartKind.ADDRESS)
+        row(Disturbance("cut", *pair), ServiceVerdict.MULTIPLE_ACTIVE, kind=ServicePartKind.ADDRESS)
         for pair in combinations(NODES, 2)
     ]
     boots = [row(Disturbance("reboot", name), ServiceVerdict.RECOVERS, waited) for waited, name in enumerate(NODES, 1)]

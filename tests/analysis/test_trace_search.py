@@ -16,7 +16,7 @@ from hasim.analysis.state_key import group_symmetric_nodes, normalize_world, swa
 from hasim.analysis.state_space import InjectionRunner
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.importers import parse_config
-from hasim.pacemaker.services import PartKind
+from hasim.pacemaker.service_availability import ServicePartKind
 from hasim.pacemaker.world import World
 
 FENCED = """\
@@ -125,7 +125,7 @@ def test_cut_without_fencing_duplicates_address() -> None:
     search = create_search()
     trace = next(trace for trace in search.run(1, lambda: True) if list_keys(trace) == ["cut:node1:node2"])
     assert [(outcome.verdict, outcome.conflict, outcome.nodes) for outcome in trace.outcomes] == [
-        (ServiceVerdict.MULTIPLE_ACTIVE, PartKind.ADDRESS, ("node1", "node2"))
+        (ServiceVerdict.MULTIPLE_ACTIVE, ServicePartKind.ADDRESS, ("node1", "node2"))
     ]
 
 

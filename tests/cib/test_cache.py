@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.cib.cache import cache_by_identity
+from hasim.cib.identity_cache import cache_by_identity
 
 
 def test_each_element_is_asked_for_once() -> None:

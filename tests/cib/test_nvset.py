@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Element, parse_xml
-from hasim.cib.ids import References
+from hasim.cib.ids import ElementIdIndex
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.rule import RuleContext
 
 
 def values(blocks: str, first: str = "", **given: str) -> dict[str, str]:
     root = parse_xml(f"<x>{blocks}</x>")
-    return unpack_nvpairs(root, "set", RuleContext(0, References(root)), into=dict(given), first=first)
+    return unpack_nvpairs(root, "set", RuleContext(0, ElementIdIndex(root)), into=dict(given), first=first)
 
 
 def block(id: str, pairs: dict[str, str], extra: str = "", inner: str = "") -> str:
@@ -48,7 +48,7 @@ def test_sets_and_pairs_may_refer_to_others() -> None:
     root = parse_xml(
         f'<x><all>{block("a", {"n": "1"})}</all><y><set id-ref="a"/><set id="c"><nvpair id-ref="a-n"/></set></y></x>'
     )
-    context = RuleContext(0, References(root))
+    context = RuleContext(0, ElementIdIndex(root))
     y = root.first("y")
     assert y is not None
     assert unpack_nvpairs(y, "set", context) == {"n": "1"}

@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 
 from hasim.cib import CibError, Element, parse_xml
-from hasim.cib.ids import References
+from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
 
 NOON = 1_106_222_400  # 2005-01-20 12:00 UTC
-CONTEXT = RuleContext(NOON, References(Element("cib")), attributes={"a": "10", "b": "9", "v": "1.10", "s": "Web"})
+CONTEXT = RuleContext(NOON, ElementIdIndex(Element("cib")), attributes={"a": "10", "b": "9", "v": "1.10", "s": "Web"})
 
 
 def holds(conditions: str, context: RuleContext = CONTEXT, operator: str = "and") -> bool:
@@ -83,7 +83,7 @@ def test_dates(attributes: str, inner: str, expected: bool) -> None:
 
 
 def test_dates_that_were_looked_at_are_noted() -> None:
-    context = RuleContext(NOON, References(Element("cib")))
+    context = RuleContext(NOON, ElementIdIndex(Element("cib")))
     holds('<date_expression start="2005-01-20T13:00" end="2005-01-20T14:00"/>', context.for_node({"a": "1"}))
     assert context.boundaries == [NOON + 3600, NOON + 7201]
 
@@ -102,7 +102,7 @@ def test_a_rule_may_refer_to_another_but_not_to_itself() -> None:
         '<cib><rule id="one"><expression attribute="a" operation="defined"/></rule>'
         '<rule id="two"><rule id-ref="one"/></rule><rule id="loop"><rule id-ref="loop"/></rule></cib>'
     )
-    context = replace(CONTEXT, references=References(document))
+    context = replace(CONTEXT, references=ElementIdIndex(document))
     assert evaluate_rule(document.children[1], context)
     with pytest.raises(CibError, match="loop refers to itself"):
         evaluate_rule(document.children[2], context)

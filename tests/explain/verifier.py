@@ -8,8 +8,8 @@ from pathlib import Path
 
 from hasim.cib import Cib
 from hasim.explain.explanation import Explanation
-from hasim.explain.predicted_state import PredictedState, TransitionPrediction
 from hasim.explain.resource import explain_resource
+from hasim.explain.transition_prediction import PredictedResourceRoles, TransitionPrediction
 from hasim.i18n import LANGUAGES
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.roles import Role
@@ -27,7 +27,7 @@ def remove_causes(explanation: Explanation, cib: Cib) -> Cib:
     return cib
 
 
-def is_resolved(situation: str, before: PredictedState, after: PredictedState) -> bool:
+def is_resolved(situation: str, before: PredictedResourceRoles, after: PredictedResourceRoles) -> bool:
     """Return whether the problem is solved, independently of the implementation under test."""
     match situation:
         case "nowhere" | "stopping":

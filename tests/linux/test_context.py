@@ -4,7 +4,7 @@ import pytest
 
 from hasim.host_files import HostFiles
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.cib_file import DisconnectedAccess
+from hasim.tools.cib_file import NoClusterConnection
 
 
 @pytest.mark.parametrize(
@@ -19,6 +19,6 @@ from hasim.tools.cib_file import DisconnectedAccess
 )
 def test_paths_follow_the_platform_of_the_working_directory(cwd: str, name: str, expected: str) -> None:
     assert (
-        ProgramContext(print, print, HostFiles(), DisconnectedAccess(), lambda: 0, cwd=cwd).resolve_path(name)
+        ProgramContext(print, print, HostFiles(), NoClusterConnection(), lambda: 0, cwd=cwd).resolve_path(name)
         == expected
     )

@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.linux.process import Process
-from hasim.pacemaker.fault_targets import AddressTarget, StateFileTarget, find_fault_target, find_pid_file
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.fault_targets import AddressFaultTarget, StateFileFaultTarget, find_fault_target, find_pid_file
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 
 CONFIGURATION = """
@@ -36,11 +36,11 @@ def test_each_resource_lives_by_one_thing_where_it_runs(session: Session) -> Non
         thing = things[running[primitive.id][0]]
         found[primitive.id] = thing.command if isinstance(thing, Process) else thing
     assert found == {
-        "state": StateFileTarget("/tmp/state"),
-        "role": StateFileTarget("/run/Stateful-role.state"),
+        "state": StateFileFaultTarget("/tmp/state"),
+        "role": StateFileFaultTarget("/run/Stateful-role.state"),
         "program": "/usr/sbin/crond",
         "unit": "/usr/sbin/chronyd",
-        "address": AddressTarget("192.168.0.210", 28, "ens33"),
+        "address": AddressFaultTarget("192.168.0.210", 28, "ens33"),
     }
 
 

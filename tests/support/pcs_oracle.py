@@ -17,7 +17,7 @@ import pytest
 from hasim.cib import Cib, Element
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import DisconnectedAccess, MemoryFiles
+from hasim.tools.cib_file import MemoryFiles, NoClusterConnection
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 
@@ -129,7 +129,7 @@ def run_simulated(files: MemoryFiles, line: str) -> PcsOutput:
     """Run a command of hasim's on the file `/cib.xml`."""
     out: list[str] = []
     err: list[str] = []
-    context = ProgramContext(out.append, err.append, files, DisconnectedAccess(), lambda: _NOW, cwd="/")
+    context = ProgramContext(out.append, err.append, files, NoClusterConnection(), lambda: _NOW, cwd="/")
     words = shlex.split(line)
     if words[0] != "-":
         files.write("/corosync.conf", COROSYNC)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import format_ctime
 from hasim.tools.cib_file import CibFile, MemoryFiles, bump_version
 

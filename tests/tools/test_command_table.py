@@ -8,8 +8,8 @@ import subprocess
 import pytest
 
 from docs.generators.command_table import PAGE, render_page
-from hasim.tools.tool_registry import list_tools
 from hasim.tools.tool_spec import ParserStyle
+from hasim.tools.tool_spec_registry import list_tools
 from tests.support import require_program
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.session import Session
 from hasim.tools.completion import CompletionSource, complete, get_help_at
-from hasim.tools.tool_registry import get_tool, list_tools
+from hasim.tools.tool_spec_registry import get_tool, list_tools
 
 
 @pytest.fixture(scope="module")

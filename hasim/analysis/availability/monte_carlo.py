@@ -22,8 +22,8 @@ from hasim.pacemaker.cluster_status import (
     read_statuses,
     unpack_cached,
 )
-from hasim.pacemaker.primitives import list_primitives
-from hasim.pacemaker.services import PartKind, Service, ServiceMonitor
+from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.service_availability import Service, ServiceMonitor, ServicePartKind
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
 
@@ -40,11 +40,11 @@ class SteadyState:
 
     world: World = field(repr=False)
     served: tuple[bool, ...]
-    changes: dict[Hashable, StateChange | None] = field(default_factory=dict, repr=False)
+    changes: dict[Hashable, SteadyStateEdge | None] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
-class StateChange:
+class SteadyStateEdge:
     """An edge: its duration and each service's downtime in seconds, and the indices of services with two writers."""
 
     target: SteadyState
@@ -69,7 +69,7 @@ class SteadyStateGraph:
         """Seconds until all failures have expired; 0 if they never do."""
         self.initial = self._intern_state(start, ())
 
-    def inject(self, state: SteadyState, event: Disturbance, phase: int) -> StateChange | None:
+    def inject(self, state: SteadyState, event: Disturbance, phase: int) -> SteadyStateEdge | None:
         """Return the effect of a failure at one of `PHASE_COUNT` phases, or None if it does not apply."""
         key = event, phase
         if key not in state.changes:
@@ -80,7 +80,7 @@ class SteadyStateGraph:
             state.changes[key] = self._simulate(sandbox.world, inputs) if inputs else None
         return state.changes[key]
 
-    def repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
+    def repair(self, state: SteadyState, events: Sequence[Disturbance]) -> SteadyStateEdge:
         """Apply the repair `events`, start the cluster wherever it is stopped, and clean up failures."""
         key = "repaired", tuple(events)
         change = state.changes.get(key)
@@ -88,8 +88,8 @@ class SteadyStateGraph:
             change = state.changes[key] = self._simulate_repair(state, events)
         return change
 
-    def _simulate_repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
-        change = StateChange(state, 0, (0.0,) * len(self.services))
+    def _simulate_repair(self, state: SteadyState, events: Sequence[Disturbance]) -> SteadyStateEdge:
+        change = SteadyStateEdge(state, 0, (0.0,) * len(self.services))
         inputs = [data for event in events for data in build_inputs(state.world, event)]
         if inputs:
             change = self._simulate(state.world, inputs)
@@ -105,14 +105,14 @@ class SteadyStateGraph:
             change = _concatenate(change, self._simulate(world, [line]))
         return change
 
-    def expire_failures(self, state: SteadyState) -> StateChange:
+    def expire_failures(self, state: SteadyState) -> SteadyStateEdge:
         """Wait until all failures have expired."""
         change = state.changes.get("rested")
         if change is None:
             change = state.changes["rested"] = self._simulate(state.world, [{"wait": self.failure_expiry}])
         return change
 
-    def _simulate(self, world: World, inputs: Sequence[Mapping[str, Any]]) -> StateChange:
+    def _simulate(self, world: World, inputs: Sequence[Mapping[str, Any]]) -> SteadyStateEdge:
         """Apply inputs, settling after each."""
         meter, start_ms = DowntimeMeter(ServiceMonitor(self.services), world), world.time
         sandbox, settled = Sandbox(world, meter.observe), True
@@ -130,9 +130,11 @@ class SteadyStateGraph:
         )
         downtime = tuple(milliseconds / 1000 for milliseconds in meter.downtime_ms)
         concurrent_writes = frozenset(
-            index for index in meter.concurrent_writes if meter.initial[index].twice is not PartKind.DATA
+            index for index in meter.concurrent_writes if meter.initial[index].twice is not ServicePartKind.DATA
         )
-        return StateChange(self._intern_state(world, lost), (world.time - start_ms) / 1000, downtime, concurrent_writes)
+        return SteadyStateEdge(
+            self._intern_state(world, lost), (world.time - start_ms) / 1000, downtime, concurrent_writes
+        )
 
     def _intern_state(self, world: World, lost: tuple[int, ...]) -> SteadyState:
         key = _compute_key(world), lost
@@ -177,9 +179,9 @@ def _freeze(value: object) -> Hashable:
     return tuple(map(_freeze, value)) if isinstance(value, tuple) else value
 
 
-def _concatenate(first: StateChange, second: StateChange) -> StateChange:
+def _concatenate(first: SteadyStateEdge, second: SteadyStateEdge) -> SteadyStateEdge:
     downtime = tuple(map(sum, zip(first.downtime, second.downtime, strict=True)))
-    return StateChange(
+    return SteadyStateEdge(
         second.target, first.seconds + second.seconds, downtime, first.concurrent_writes | second.concurrent_writes
     )
 
@@ -289,7 +291,7 @@ class MonteCarloRun:
                 self._year.downtime[index][self._causes[index]] += gap
         self._time = when
 
-    def _apply_change(self, change: StateChange, cause: str) -> None:
+    def _apply_change(self, change: SteadyStateEdge, cause: str) -> None:
         """Move to the next state and account for the downtime on the way."""
         before = self._state
         for index, seconds in enumerate(change.downtime):
@@ -329,7 +331,7 @@ class MonteCarloRun:
         self._broken.append(event)
         self._schedule(self._time + self._get_rng(f"{event.key} lasts").expovariate(1 / component.rate.mttr), component)
 
-    def _inject(self, event: Disturbance, phase: int) -> StateChange | None:
+    def _inject(self, event: Disturbance, phase: int) -> SteadyStateEdge | None:
         """Return the effect of a failure; None if its node is already off or its resource runs elsewhere."""
         off = {failure.node for failure in self._broken if failure.kind == "broken"}
         if event.node in off or (event.kind == "cut" and event.other in off):

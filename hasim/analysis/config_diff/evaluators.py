@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, Protocol
 
-from hasim.analysis.advisories import cycle_standby
+from hasim.analysis.avoidable_interruptions import cycle_standby
 from hasim.analysis.failover_table import build_static_table
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
@@ -21,7 +21,7 @@ from hasim.cib.duration import parse_duration
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.services import PartKind, ServiceMonitor
+from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind
 from hasim.pacemaker.world import World
 from hasim.session.inputs import SessionInput, WaitAction
 from hasim.session.steps import Step, run_step
@@ -34,7 +34,7 @@ MONITORED_KINDS: Final = frozenset({"fails", "killed", "host-down", "unreachable
 STARTUP: Final = Disturbance("begins")
 """A placeholder event for the initial state."""
 HARM: Final = {ServiceVerdict.DOWN: 2, ServiceVerdict.FLAPPING: 3}
-CONFLICT_HARM: Final = {PartKind.PROGRAM: 1, PartKind.ADDRESS: 4, PartKind.DATA: 5}
+CONFLICT_HARM: Final = {ServicePartKind.PROGRAM: 1, ServicePartKind.ADDRESS: 4, ServicePartKind.DATA: 5}
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from hasim.cib import Element
-from hasim.cib.cache import cache_by_identity
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.ids import is_id
 
 ValueCheck = Callable[[str], object]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return
-from hasim.course.tutorial import NODES, get_peer, kill_httpd
+from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

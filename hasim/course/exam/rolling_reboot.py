@@ -15,7 +15,7 @@ from hasim.course.exam.variants import (
     move_site_to,
 )
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.tutorial import NODES, get_peer
+from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
 

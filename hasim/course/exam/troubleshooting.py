@@ -14,7 +14,7 @@ from hasim.course.predicates import (
     list_constraints,
     survives_node_loss,
 )
-from hasim.course.tutorial import NODES, get_peer, kill_httpd
+from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -22,7 +22,7 @@ SITE_RESOURCES = ("vip", "httpd", "web")
 
 
 @dataclass(frozen=True, slots=True)
-class OutageCauses:
+class InjectedProblems:
     """The injected problems: an httpd typo on `node`, a ban on its peer, and a stopped resource."""
 
     node: str
@@ -31,12 +31,12 @@ class OutageCauses:
     stopped: str
 
 
-def choose_causes(number: int) -> OutageCauses:
+def choose_causes(number: int) -> InjectedProblems:
     """Choose the problems for an exam number."""
     node = variants.choose_variant(number, "find: at", NODES)
     peer = get_peer(node)
     standby = variants.NodeBan(f"crm node standby {peer}", f"crm node online {peer}")
-    return OutageCauses(
+    return InjectedProblems(
         node,
         variants.choose_typo(number, "find: mistake"),
         variants.choose_variant(number, "find: ban", (variants.choose_ban(number, "find: constraint", peer), standby)),

@@ -8,7 +8,7 @@ from hashlib import blake2b
 from typing import Final, TypeVar
 
 from hasim.course.exercise import ExerciseSetup, Inputs
-from hasim.course.tutorial import NODES, get_peer
+from hasim.course.tutorial_inputs import NODES, get_peer
 
 T = TypeVar("T")
 HTTPD_CONF: Final = "/etc/httpd/conf/httpd.conf"

@@ -6,7 +6,7 @@ from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import NODES, get_peer, kill_httpd
+from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 

@@ -4,7 +4,7 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash
-from hasim.course.tutorial import NODES, kill_httpd
+from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

@@ -4,7 +4,7 @@ import re
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.tutorial import NODES
+from hasim.course.tutorial_inputs import NODES
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

@@ -15,7 +15,7 @@ from hasim.course.predicates import (
 )
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import get_peer, kill_httpd
+from hasim.course.tutorial_inputs import get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.pacemaker.records import FailCountRecord
 from hasim.session import Session

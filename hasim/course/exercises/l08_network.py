@@ -7,7 +7,7 @@ from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_site_node, list_constraints
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import get_peer
+from hasim.course.tutorial_inputs import get_peer
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

@@ -6,7 +6,7 @@ from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, Ta
 from hasim.course.predicates import get_cib, get_cluster_option, get_location, get_site_node, has_event
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import get_peer
+from hasim.course.tutorial_inputs import get_peer
 from hasim.i18n import Message
 from hasim.pacemaker.records import ClientRecord
 from hasim.session import Session

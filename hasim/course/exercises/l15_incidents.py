@@ -16,7 +16,7 @@ from hasim.course.predicates import (
     list_locations,
     survives_node_loss,
 )
-from hasim.course.tutorial import NODES, kill_httpd
+from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

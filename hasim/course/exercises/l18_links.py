@@ -6,7 +6,7 @@ from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, Ta
 from hasim.course.predicates import list_locations
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
-from hasim.course.tutorial import NODES, get_peer
+from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate

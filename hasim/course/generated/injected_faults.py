@@ -12,7 +12,7 @@ from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
 from hasim.cib import Element
 from hasim.pacemaker.cluster_status import find_running, get_current_cib
-from hasim.pacemaker.services import Service, find_services
+from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 from hasim.session.inputs import HOST_FAULTS, FaultAction, RunAction

@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.values import is_true, parse_boolean
-from hasim.explain.cause import Cause, CauseDepth, CauseLink
-from hasim.explain.causes.failed_operation import FailureCauses
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
+from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import find_deciding_attribute
-from hasim.explain.causes.lost_node import LostNodeCauses
+from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
@@ -18,8 +18,8 @@ from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.history.running import is_on_several
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Requires, Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 
@@ -31,8 +31,8 @@ class BlockerSearch:
         self.decision, self.cluster, self.facts = decision, decision.cluster, facts
         self.cib: Cib = decision.cluster.cib
         self.candidates = CandidateGenerator(self.cluster)
-        self.lost_nodes = LostNodeCauses(self.cluster, self.cib, facts)
-        self.failures = FailureCauses(self.cluster, self.cib, self.candidates)
+        self.lost_nodes = LostNodeCauseBuilder(self.cluster, self.cib, facts)
+        self.failures = FailureCauseBuilder(self.cluster, self.cib, self.candidates)
         self.scores = self.candidates.scores
         self._promotions = {record.resource: record for record in decision.scores if not record.function}
         self._visited: set[tuple[str, bool]] = set()
@@ -191,7 +191,7 @@ class BlockerSearch:
         start, nodes = changes.start_node(node.name), (node.name,)
         if node.is_remote and not node.available and node.connection is not None:
             if not node.online:
-                link = CauseLink("remote", node.name, node.connection.id)
+                link = ResourceDependency("remote", node.name, node.connection.id)
                 yield Cause("remote-down", {}, start.edit, nodes, depth=CauseDepth.RELATION)
                 for cause in self.find_blockers(node.connection):
                     yield cause.with_link(link)
@@ -248,7 +248,7 @@ class BlockerSearch:
             case CauseKind.COLOCATION:
                 yield from self._trace_colocation(cause.id, owner, inner, node)
             case CauseKind.DEPENDENT:
-                link = CauseLink("along", owner.name, inner.name, cause.id)
+                link = ResourceDependency("along", owner.name, inner.name, cause.id)
                 yield from (
                     blocker.with_link(link) for blocker in self._trace_negative_scores(cause.because, inner, node)
                 )
@@ -392,7 +392,7 @@ class BlockerSearch:
             yield Cause("apart", fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
             return
         promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
-        link = CauseLink("with-promoted" if promoted else "with", owner.name, other.name, id)
+        link = ResourceDependency("with-promoted" if promoted else "with", owner.name, other.name, id)
         yield from (blocker.with_link(link) for blocker in self._trace_absence(other, node, promoted=promoted))
         if constraint is None:
             fields = {"resource": owner.name, "other": other.name}
@@ -467,7 +467,9 @@ class BlockerSearch:
             if other is None or other is leaf:
                 continue
             kind = "stops-after" if action.task in ("stop", "stopped") else "after"
-            link = CauseLink(kind, leaf.name, other.name if isinstance(other, Primitive) else other.configured_id)
+            link = ResourceDependency(
+                kind, leaf.name, other.name if isinstance(other, Primitive) else other.configured_id
+            )
             promoted = action.task in ("promote", "promoted") or other.promotable
             for part in other.leaves():
                 yield from (blocker.with_link(link) for blocker in self.find_blockers(part, promoted=promoted))

@@ -11,15 +11,15 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.score import format_score, parse_score
 from hasim.cib.status import HistoryEntry
 from hasim.explain.cause import Cause
+from hasim.explain.reason_text import NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
-from hasim.explain.wording import NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.pacemaker.agents.prerequisites import read_prerequisites
-from hasim.pacemaker.scheduler.cluster import FailedOperation, WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.node_criteria import failures
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.scores import ScoreCause
+from hasim.pacemaker.scheduler.working_set import FailedOperation, WorkingSet
 
 _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("then", "first")}
 """The attributes of a constraint that name the resource and the one that it follows."""
@@ -112,7 +112,7 @@ def _get_transition_id(operation: HistoryEntry) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class FailureCauses:
+class FailureCauseBuilder:
     """Builds the causes for failed operations."""
 
     cluster: WorkingSet

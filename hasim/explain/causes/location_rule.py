@@ -8,8 +8,8 @@ from dataclasses import replace
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
 from hasim.explain.remedies.changes import BUILT_IN_ATTRIBUTES
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def find_deciding_attribute(

@@ -9,14 +9,14 @@ from hasim.cib import Cib
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.unclean_nodes import can_fence
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 @dataclass(frozen=True, slots=True)
-class LostNodeCauses:
+class LostNodeCauseBuilder:
     """Builds the causes for lost nodes."""
 
     cluster: WorkingSet

@@ -14,9 +14,9 @@ from hasim.explain.remedies.candidates import iter_lineage, list_referenced_ids
 from hasim.explain.what_if import CibEdit
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import split_key
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.transition import GraphAction
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 TASKS: Final = {
     "start": "start",

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from hasim.cib.score import format_score
-from hasim.explain.cause import Cause, CauseLink, merge_causes
+from hasim.explain.cause import Cause, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.predicted_state import PredictedState
+from hasim.explain.reason_text import describe_reason
 from hasim.explain.scores import describe_score_cause
-from hasim.explain.wording import describe_reason
+from hasim.explain.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.history.running import is_on_several
@@ -25,7 +25,7 @@ RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
 def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
     """Return the root reason for a restart and the chain of resources that propagates it; "" without a restart."""
     rows = {row.resource: row for row in search.decision.summary.resources}
-    row, links = rows.get(leaf.id), list[CauseLink]()
+    row, links = rows.get(leaf.id), list[ResourceDependency]()
     if row is None or row.verb not in RESTART_VERBS:
         return ""
     seen = {leaf.id}
@@ -35,7 +35,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
         following = next((candidate for candidate in related if candidate.resource not in seen), None)
         if other is None or following is None:
             break
-        links.append(CauseLink("after", row.resource, following.resource))
+        links.append(ResourceDependency("after", row.resource, following.resource))
         seen.add(following.resource)
         row = following
     root = _explain_root(search, row, lang)
@@ -73,7 +73,7 @@ MAX_OTHER_NODES = 8
 
 
 def explain_placement(
-    decision: Decision, leaf: Primitive, state: PredictedState, lang: str
+    decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> tuple[str, dict[str, str], list[Cause]]:
     """Return the situation, the message fields, and the causes that keep the resource off other nodes."""
     search = BlockerSearch(decision)
@@ -164,7 +164,7 @@ def _explain_multiple_active(
     return "restarts.twice" if restarts else "restarts.twice-kept", fields, causes
 
 
-def _find_monitor_failures(search: BlockerSearch, leaf: Primitive, state: PredictedState) -> list[Cause]:
+def _find_monitor_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
     """Return the failed recurring operations on the resource's current nodes."""
     causes = []
     for failure in search.cluster.failures:

@@ -9,12 +9,12 @@ from hasim.cib.values import is_true
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scores import ScoreIndex
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.node_criteria import failures
 from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 """Operations of a rule's expression that become false when the attribute is set to the expression's value."""

@@ -20,11 +20,11 @@ from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable
 from hasim.i18n import translate
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 MAX_CHANGES = 3
 """The maximum number of changes in a remedy."""

@@ -16,7 +16,7 @@ from IPython.core.getipython import get_ipython
 from hasim.i18n import translate
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
-from hasim.lab.model.state import BoardState
+from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
 from hasim.session import ReplayError, Session, SessionError
 from hasim.session.autosave_journal import (
@@ -33,7 +33,7 @@ from hasim.session.inputs import CHECKSUM_KEY
 ProgressCallback = Callable[[int, int], None]
 
 
-class Predictions(Protocol):
+class SavablePredictions(Protocol):
     """The learner's predictions, which are saved with the session."""
 
     def to_json(self) -> list[list[Any]]:
@@ -55,7 +55,7 @@ class Autosave:
     why saving fails, or "".
     """
 
-    def __init__(self, state: BoardState, path: str, predictions: Predictions) -> None:
+    def __init__(self, state: ObservableBoardState, path: str, predictions: SavablePredictions) -> None:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang

@@ -13,7 +13,7 @@ from hasim.analysis.outage_report import ExplainedFinding
 from hasim.analysis.outage_search import rank_findings
 from hasim.analysis.trace_search import FaultTrace
 from hasim.lab.model.errors import report_error
-from hasim.lab.model.playback import PlaybackLoop
+from hasim.lab.model.timer_loop import TimerLoop
 from hasim.session import Session
 
 TIME_SLICE: Final = 0.04
@@ -43,7 +43,7 @@ class BackgroundSearch:
         self._mitigated: set[object] = set()
         self._steps = self._iter_steps()
         self._remaining_seconds = 0.0
-        self._player = PlaybackLoop(PAUSE)
+        self._player = TimerLoop(PAUSE)
         self._player.observe(lambda _: changed(), "playing")
 
     @property

@@ -6,7 +6,7 @@ from hasim.cib import Element
 from hasim.cib.duration import parse_duration
 from hasim.linux.process import Process
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 from hasim.tools.crmsh.object_kinds import is_promotable
 

@@ -13,8 +13,8 @@ from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.history import NotableEventIndex, can_split_wait, split_wait
 from hasim.lab.model.lecture import Lecture
-from hasim.lab.model.playback import PlaybackLoop, Tick
-from hasim.lab.model.state import BoardState
+from hasim.lab.model.state import ObservableBoardState
+from hasim.lab.model.timer_loop import Tick, TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.pacemaker.event_text import describe_record
 from hasim.session import CommandResult, Session, SessionError
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from hasim.importers import ImportedConfig
 
 
-class BoardController(BoardState):
+class BoardController(ObservableBoardState):
     """Applies commands to the session, one undoable step each, and owns the lecture, predictions and autosave."""
 
     def __init__(self, session: Session, lang: str) -> None:
@@ -32,7 +32,7 @@ class BoardController(BoardState):
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
         self.notable_events = NotableEventIndex(lang)
-        self.player = PlaybackLoop()
+        self.player = TimerLoop()
         self.lecture = Lecture(self)
         self.prediction_log = PredictionLog(self._save_predictions)
         self.autosave: Autosave | None = None

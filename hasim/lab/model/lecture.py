@@ -18,7 +18,7 @@ from typing import Any
 
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab.model.history import describe_input
-from hasim.lab.model.state import BoardState
+from hasim.lab.model.state import ObservableBoardState
 from hasim.session.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.session.steps import Step
 
@@ -83,7 +83,7 @@ def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
 class Lecture:
     """A script and the position in it."""
 
-    def __init__(self, state: BoardState) -> None:
+    def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
         self.scenes: list[LectureScene] = []
         self.bilingual = False

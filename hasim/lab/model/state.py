@@ -13,7 +13,7 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session, VerbError
 
 
-class BoardState(HasTraits):
+class ObservableBoardState(HasTraits):
     """The traits that widgets observe. The lecture and the autosave use this part of the controller."""
 
     session = Instance(Session)

@@ -9,7 +9,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.drawer import PanelDrawer
 from hasim.lab.widgets.base import ObservingView, update_traits
 from hasim.lab.widgets.cluster_controls import ClusterControls
-from hasim.lab.widgets.command_list import EquivalentCommandsBar
+from hasim.lab.widgets.equivalent_commands import EquivalentCommandsBar
 from hasim.lab.widgets.html_fragments import render_crm_mon
 
 

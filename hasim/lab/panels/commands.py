@@ -10,7 +10,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.model.resource_choices import list_movable
 from hasim.lab.model.user_actions import UserAction, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, set_options, update_traits
-from hasim.lab.widgets.command_list import CommandList
+from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.linux.programs.registry import lookup
 from hasim.session.verbs import require_admin_node
 from hasim.tools.equivalents.verbs import LOW, PCS, VERBS, Verb

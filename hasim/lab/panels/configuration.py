@@ -18,7 +18,7 @@ from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, update_traits
-from hasim.lab.widgets.command_list import CommandList
+from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
 from hasim.tools.equivalents.verbs import CRM, LOW
 from hasim.views.palette import LIGHT

@@ -14,7 +14,7 @@ from datetime import UTC, datetime, tzinfo
 from typing import Protocol
 
 from hasim.cib import Dialect
-from hasim.cib.connection import ClusterConnection
+from hasim.cib.cluster_connection import ClusterConnection
 from hasim.linux.fast_replace import replace
 
 _DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")

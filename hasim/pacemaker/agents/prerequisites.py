@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Element
-from hasim.cib.cache import cache_by_identity
-from hasim.cib.ids import References
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.cib.ids import ElementIdIndex
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_boolean
@@ -23,7 +23,7 @@ from hasim.linux.storage.device_paths import get_mapper_path
 from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent, is_running
 from hasim.pacemaker.agents.filesystem import fail_missing_device, fail_mount
 from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED
-from hasim.pacemaker.primitives import list_primitives_in, read_parameters
+from hasim.pacemaker.primitive_lookup import list_primitives_in, read_parameters
 
 FILES: Final = frozenset(
     {
@@ -118,7 +118,7 @@ def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisit
 
 def _find_unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
     """Return the unmanaged primitives; their own meta-attributes take precedence over the defaults."""
-    context = RuleContext(0, References(configuration))
+    context = RuleContext(0, ElementIdIndex(configuration))
     holders = {
         inner.id: element
         for element in resources.walk()

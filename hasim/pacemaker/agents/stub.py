@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Element
-from hasim.cib.cache import cache_by_identity
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
 from hasim.linux.fast_replace import replace

@@ -14,7 +14,7 @@ from hasim.pacemaker.corosync.startup import StartupError, read_files
 from hasim.pacemaker.corosync.totem import count_links, form_ring, is_link_up, update_membership
 from hasim.pacemaker.corosync.votequorum import can_lower_expected_votes, lower_expected_votes
 from hasim.pacemaker.daemon_log import log_corosync
-from hasim.pacemaker.daemon_state import CorosyncState, NodeStack, update_stack
+from hasim.pacemaker.daemon_state import CorosyncState, NodeDaemonStates, update_stack
 from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.world import MutableCluster
 
@@ -67,7 +67,7 @@ def _log_start(stage: MutableCluster, node: str) -> None:
         log_corosync(stage, node, "QUORUM", f"Using quorum provider {conf.provider}")
 
 
-def _find_conf(stack: NodeStack) -> CorosyncConf | None:
+def _find_conf(stack: NodeDaemonStates) -> CorosyncConf | None:
     return stack.corosync.conf if stack.corosync else None
 
 
@@ -137,7 +137,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
 def on_power_loss(stage: MutableCluster, event: ScheduledEvent[MachineOff]) -> None:
     """Drop everything that a machine's daemons had in memory when it loses power; files are kept."""
     stack = stage.stacks[event.node]
-    stage.stacks[event.node] = NodeStack(disk=stack.disk, inputs=stack.inputs, ring_sequence=stack.ring_sequence)
+    stage.stacks[event.node] = NodeDaemonStates(disk=stack.disk, inputs=stack.inputs, ring_sequence=stack.ring_sequence)
     update_membership(stage)
 
 

@@ -133,13 +133,13 @@ def update_membership(stage: MutableCluster, orderly: str = "") -> None:
         if lost and delay > LEAVE:
             for name in group:
                 _log_token_loss(stage, name)
-        stage.schedule(delay, events.RingDue(group=group, announced=orderly), group[0])
+        stage.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
 
 
 def get_delivery_delay(stage: MutableCluster, node: str) -> int:
     """Ms until messages from a node are delivered again: a ring that has lost its token delivers nothing."""
     members = set(_get_members(stage, node))
-    rings = [event for event in stage.list_pending(events.RingDue) if node in event.data.group]
+    rings = [event for event in stage.list_pending(events.RingFormationDue) if node in event.data.group]
     ends = [event.time for event in rings if members - set(event.data.group)]
     return max(ends) - stage.time + 1 if ends else 0
 
@@ -203,8 +203,8 @@ def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent[events.Tok
     return not all(can_communicate(stage, event.node, member) for member in corosync.members)
 
 
-@on(events.RingDue)
-def on_ring_due(stage: MutableCluster, event: ScheduledEvent[events.RingDue]) -> None:
+@on(events.RingFormationDue)
+def on_ring_due(stage: MutableCluster, event: ScheduledEvent[events.RingFormationDue]) -> None:
     """Form the new ring that was scheduled, unless the partition has changed again."""
     group = event.data.group
     if group in find_partitions(stage) and any(set(_get_members(stage, name)) != set(group) for name in group):

@@ -67,12 +67,12 @@ def hold_election(stage: MutableCluster, node: str, why: str = "") -> None:
         stage.cancel(get_controller(stage, name).timer)
         if not is_dc(stage, name):
             set_state(stage, name, "S_ELECTION", why)
-    if not any(event.node in list_controllers(stage, node) for event in stage.list_pending(events.ElectionDue)):
-        stage.schedule(ELECTION, events.ElectionDue(), node)
+    if not any(event.node in list_controllers(stage, node) for event in stage.list_pending(events.ElectionCountDue)):
+        stage.schedule(ELECTION, events.ElectionCountDue(), node)
 
 
-@on(events.ElectionDue)
-def count_votes(stage: MutableCluster, event: ScheduledEvent[events.ElectionDue]) -> None:
+@on(events.ElectionCountDue)
+def count_votes(stage: MutableCluster, event: ScheduledEvent[events.ElectionCountDue]) -> None:
     """End an election: the controller that has been running longest wins, then the first name in alphabetical order."""
     candidates = list_controllers(stage, event.node)
     if candidates:
@@ -100,7 +100,7 @@ def _take_over(stage: MutableCluster, dc: str) -> None:
     set_state(stage, dc, "S_INTEGRATION")
     _drop_dc_work(stage, dc)
     stage.record(DcElectionRecord(stage.time, dc, f"{dc} is elected DC", dc=dc))
-    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinDue(takeover=True), dc)
+    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinRoundEndDue(takeover=True), dc)
 
 
 def _drop_dc_work(stage: MutableCluster, node: str) -> None:
@@ -116,11 +116,11 @@ def _integrate(stage: MutableCluster, dc: str) -> None:
     set_state(stage, dc, "S_INTEGRATION")
     abort(stage, dc, "Node join", delay=None)
     fresh = any(stage.time - get_controller(stage, n).started < SETTLED_IN for n in list_controllers(stage, dc))
-    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinDue(takeover=False), dc)
+    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinRoundEndDue(takeover=False), dc)
 
 
-@on(events.JoinDue)
-def join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
+@on(events.JoinRoundEndDue)
+def join(stage: MutableCluster, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
     """End a join round: all members get the newest CIB, and the DC writes their states."""
     dc = event.node
     if not is_dc(stage, dc):

@@ -276,18 +276,18 @@ def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEven
 
 def _panic(stage: MutableCluster, node: str, name: str) -> None:
     """Reset the node because a daemon has died and PCMK_fail_fast is set."""
-    if any(event.node == node for event in stage.list_pending(events.PanicDue)):
+    if any(event.node == node for event in stage.list_pending(events.FailFastResetDue)):
         return
     log(stage, node, f"Rebooting system because of {name}", "error")
     log(stage, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
     stage.record(
         PanicRecord(stage.time, node, f"{node} resets itself because {name} died (PCMK_fail_fast)", process=name)
     )
-    stage.schedule(0, events.PanicDue(stage.machines[node].booted), node)
+    stage.schedule(0, events.FailFastResetDue(stage.machines[node].booted), node)
 
 
-@on(events.PanicDue)
-def panic(stage: MutableCluster, event: ScheduledEvent[events.PanicDue]) -> None:
+@on(events.FailFastResetDue)
+def panic(stage: MutableCluster, event: ScheduledEvent[events.FailFastResetDue]) -> None:
     """Reset the machine."""
     if stage.machines[event.node].on:
         power_reset(stage, event.node)

@@ -13,12 +13,12 @@ from hasim.pacemaker.daemon_state import ActiveTransition, update_stack
 from hasim.pacemaker.daemons.controller import log
 from hasim.pacemaker.daemons.operation_history import describe_rc
 from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
-from hasim.pacemaker.scheduler.cluster import FailedOperation, WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary_text import column_widths, summary_lines
 from hasim.pacemaker.scheduler.transition import Synapse
+from hasim.pacemaker.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
 if TYPE_CHECKING:

@@ -31,11 +31,11 @@ from hasim.pacemaker.daemons.cibstore import get_cib
 from hasim.pacemaker.daemons.controller import get_cluster_option, is_dc, log, schedule_exit, set_state
 from hasim.pacemaker.daemons.scheduler_log import log_decision, log_terminated
 from hasim.pacemaker.records import BanRecord, TransitionEndRecord, TransitionRecord
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision, schedule
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.summary import ResourceRow
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
 MARGIN = 150
@@ -129,7 +129,7 @@ def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDu
     if controller is None or controller.due != event.number or not is_dc(stage, dc):
         return
     set_controller(stage, dc, due=0)
-    joining = any(pending.node == dc for pending in stage.list_pending(events.JoinDue, events.ElectionDue))
+    joining = any(pending.node == dc for pending in stage.list_pending(events.JoinRoundEndDue, events.ElectionCountDue))
     if joining or stage.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
@@ -351,7 +351,7 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
     if run.last and not run.aborted:
         schedule_exit(stage, dc)
     elif run.aborted and not any(
-        pending.node == dc for pending in stage.list_pending(events.JoinDue, events.ElectionDue)
+        pending.node == dc for pending in stage.list_pending(events.JoinRoundEndDue, events.ElectionCountDue)
     ):
         set_state(stage, dc, "S_POLICY_ENGINE")
         _schedule_calculation(stage, dc, CONFIRM)

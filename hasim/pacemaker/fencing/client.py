@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from hasim.pacemaker.fencing import devices
 from hasim.pacemaker.fencing.operation import confirm_manually, request
-from hasim.pacemaker.fencing.state import FenceOperation, Fencer, clear_history, find_operation
+from hasim.pacemaker.fencing.state import FenceOperation, FencerState, clear_history, find_operation
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
@@ -22,7 +22,7 @@ class FencerClient:
     node: str
     error: Callable[[str, str], Exception]
 
-    def _fencer(self) -> Fencer:
+    def _fencer(self) -> FencerState:
         fencer = self.stage.stacks[self.node].fencer
         if fencer is None:
             raise self.error("fenced", GONE)

@@ -10,7 +10,7 @@ from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import update_stack
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.operation import GAVE_UP, finish
-from hasim.pacemaker.fencing.state import Fencer, sync_history
+from hasim.pacemaker.fencing.state import FencerState, sync_history
 from hasim.pacemaker.world import MutableCluster
 
 LOST_STATUS = 1
@@ -20,7 +20,7 @@ LOST_STATUS = 1
 def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
     """Initialise a new fencer."""
     if event.data.name == daemon_name(stage.dialect, "fenced"):
-        update_stack(stage, event.node, fencer=Fencer(event.data.pid))
+        update_stack(stage, event.node, fencer=FencerState(event.data.pid))
         sync_history(stage, event.node)
 
 

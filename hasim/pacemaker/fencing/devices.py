@@ -19,12 +19,12 @@ from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall, find_fence_agent
 from hasim.pacemaker.fencing.state import FenceAttempt, FenceOperation, list_fencers
-from hasim.pacemaker.scheduler.cluster import WorkingSet
-from hasim.pacemaker.scheduler.parameters import ancestry, parameters
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import ancestry, parameters
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
 

@@ -71,7 +71,7 @@ class FenceOperation:
 
 
 @dataclass(frozen=True, slots=True)
-class Fencer:
+class FencerState:
     """A running fencer and the operations that it knows, by id; these are the same on all nodes of a partition."""
 
     pid: int

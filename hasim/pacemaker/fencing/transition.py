@@ -245,8 +245,8 @@ def _defer_cleanup(stage: MutableCluster, node: str, target: str) -> None:
         set_controller(stage, name, to_clean=known | {target})
 
 
-@on(events.JoinDue)
-def clean_up(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
+@on(events.JoinRoundEndDue)
+def clean_up(stage: MutableCluster, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
     """Record the fencing of nodes that a new DC learned of before its election."""
     dc = event.node
     if not is_dc(stage, dc):

@@ -1,6 +1,6 @@
 """Guest nodes: machines inside another machine, which run as long as their process there.
 
-A virtual machine or a container is a process on its host; its data name the machine in it (:class:`GuestSpec`). When
+A virtual machine or container is a process on its host, whose data holds a :class:`GuestMachineSpec`. When
 the process starts, the machine boots; when it ends, whatever the reason, the machine is off.
 """
 
@@ -21,11 +21,11 @@ from hasim.linux.power import power_off, power_on, without_power
 from hasim.linux.process import Process, finish
 from hasim.linux.reachability import is_address, lookup_hosts_file
 from hasim.linux.world import ScheduledEvent
-from hasim.pacemaker.daemon_state import NodeStack
+from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.world import MutableCluster
 
 INSIDE = "inside"
-"""The name under which a process has its :class:`GuestSpec` among its data."""
+"""The name under which a process has its :class:`GuestMachineSpec` among its data."""
 VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
 """Time in ms from the start of the process until the machine's services start; hardware takes longer."""
 WANTED = "/etc/systemd/system/multi-user.target.wants"
@@ -34,7 +34,7 @@ _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
 
 
 @dataclass(frozen=True, slots=True)
-class GuestSpec:
+class GuestMachineSpec:
     """The machine in a process: its name, its address and pacemaker-remoted's port ("" for the usual ones).
 
     A container has no address of its own: ``published`` are the (address, port) of its host that lead to it.
@@ -47,15 +47,15 @@ class GuestSpec:
     published: frozenset[tuple[str, int]] = frozenset()
 
 
-def read_guest_spec(meta: Mapping[str, str]) -> GuestSpec | None:
+def read_guest_spec(meta: Mapping[str, str]) -> GuestMachineSpec | None:
     """The guest node that a resource launches, by the meta-attributes in its request; None if it launches none."""
     name = meta.get("CRM_meta_remote_node")
     if not name:
         return None
-    return GuestSpec(name, meta.get("CRM_meta_remote_addr", ""), meta.get("CRM_meta_remote_port", ""))
+    return GuestMachineSpec(name, meta.get("CRM_meta_remote_addr", ""), meta.get("CRM_meta_remote_port", ""))
 
 
-def read_container_spec(parameters: Mapping[str, str]) -> GuestSpec | None:
+def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | None:
     """Return the node in a bundle's container, by the options that the cluster gives it; None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
@@ -64,7 +64,7 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestSpec | None:
     if name is None or port is None:
         return None
     ports = frozenset((address, int(outer)) for address, outer, _ in _PUBLISHED.findall(options))
-    return GuestSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
+    return GuestMachineSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
 
 
 def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] | None:
@@ -75,9 +75,9 @@ def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] 
     return next(((host, process) for process in matches), None)
 
 
-def _get_guest_spec(process: Process) -> GuestSpec | None:
+def _get_guest_spec(process: Process) -> GuestMachineSpec | None:
     spec = process.data.get(INSIDE)
-    return spec if isinstance(spec, GuestSpec) else None
+    return spec if isinstance(spec, GuestMachineSpec) else None
 
 
 @on(ProcessStarted)
@@ -107,7 +107,7 @@ def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> No
         power_on(stage, inside.name, CONTAINER_BOOT if inside.container else VIRTUAL_BOOT)
 
 
-def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
+def _install(stage: MutableCluster, host: str, inside: GuestMachineSpec) -> None:
     """Create the guest machine with the programs and files of its host, but Pacemaker Remote instead of a cluster."""
     image = without_power(stage.machines[host])
     files = image.files
@@ -123,7 +123,7 @@ def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
         machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=stage.now)
     address = _choose_address(stage, host, inside)
     stage.machines[inside.name] = replace(machine, interfaces=_build_interfaces(machine, address), booted=0)
-    stage.stacks.setdefault(inside.name, NodeStack())
+    stage.stacks.setdefault(inside.name, NodeDaemonStates())
     stage.network = replace(stage.network, addresses={**stage.network.addresses, inside.name: address})
     if lookup_hosts_file(stage, host, inside.name) is None and not inside.container:
         for name, other in stage.machines.items():
@@ -139,7 +139,7 @@ def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface,
     return loopback, NetworkInterface(card.name, mac, (own,))
 
 
-def _choose_address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
+def _choose_address(stage: MutableCluster, host: str, inside: GuestMachineSpec) -> str:
     """Return the guest's address: the configured one, the one in /etc/hosts, or the next free one."""
     if is_address(inside.address):
         return inside.address

@@ -93,11 +93,11 @@ def start(stage: MutableCluster, event: ScheduledEvent[events.SbdStartDue]) -> N
     times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(stage, node, times=times)
     pause = 1000 * times.msgwait if settings.delay is None else settings.delay
-    stage.schedule(pause, events.SbdSlotsDue(sbd.pid), node)
+    stage.schedule(pause, events.SbdSlotAllocationDue(sbd.pid), node)
 
 
-@on(events.SbdSlotsDue)
-def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsDue]) -> None:
+@on(events.SbdSlotAllocationDue)
+def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotAllocationDue]) -> None:
     """Take a slot on each disk, or empty the one that the node has; with SBD_STARTMODE=clean, refuse an old message."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:

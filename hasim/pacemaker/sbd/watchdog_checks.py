@@ -65,8 +65,8 @@ def on_configuration_change(stage: MutableCluster, event: ScheduledEvent[events.
             _check(stage, node)
 
 
-@on(events.JoinDue)
-def on_join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
+@on(events.JoinRoundEndDue)
+def on_join(stage: MutableCluster, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
     """Check all nodes of a partition after a join, by which they get the DC's configuration."""
     for node in list_controllers(stage, event.node):
         _check(stage, node)

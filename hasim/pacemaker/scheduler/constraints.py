@@ -13,7 +13,7 @@ from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Discovery
+from hasim.pacemaker.scheduler.scores import CauseKind, ResourceDiscovery
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.resource import Resource
@@ -36,7 +36,7 @@ class Location:
     resource: Resource
     entries: Sequence[NodeScore]
     role: Role = Role.UNKNOWN
-    discovery: Discovery = Discovery.ALWAYS
+    discovery: ResourceDiscovery = ResourceDiscovery.ALWAYS
     kind: CauseKind = CauseKind.LOCATION
 
 

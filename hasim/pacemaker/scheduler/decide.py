@@ -16,16 +16,15 @@ from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.actions.collective import create_actions
 from hasim.pacemaker.scheduler.actions.config_changes import clear_removed_failcounts, handle_changes, handle_deferred
 from hasim.pacemaker.scheduler.actions.fencing import fence_and_shut_down
-from hasim.pacemaker.scheduler.actions.plan import Plan
+from hasim.pacemaker.scheduler.actions.plan import ActionPlan
 from hasim.pacemaker.scheduler.actions.probes import create_probes
 from hasim.pacemaker.scheduler.actions.requested import create_requested_actions
-from hasim.pacemaker.scheduler.cluster import RequestedAction, WorkingSet
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.graph import build_transition
 from hasim.pacemaker.scheduler.ordering.apply import apply_orderings
 from hasim.pacemaker.scheduler.ordering.configured import order_anti_colocated, order_configured
+from hasim.pacemaker.scheduler.ordering.implicit import order_internally
 from hasim.pacemaker.scheduler.ordering.interleave import adapt_to_no_node
-from hasim.pacemaker.scheduler.ordering.internal import order_internally
 from hasim.pacemaker.scheduler.ordering.remote import order_remote_actions
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.roles import Role
@@ -34,6 +33,7 @@ from hasim.pacemaker.scheduler.summary import TransitionSummary, summarize
 from hasim.pacemaker.scheduler.transition import Transition
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.pacemaker.scheduler.working_set import RequestedAction, WorkingSet
 
 _DEEP = 20_000
 """The recursion limit during a decision: edges between actions are followed recursively, and chains can be long."""
@@ -81,7 +81,7 @@ def schedule(
 
 def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all phases on a working set that was just unpacked; it is changed in place."""
-    plan = Plan(cluster, sanitized=sanitized)
+    plan = ActionPlan(cluster, sanitized=sanitized)
     create_requested_actions(plan, list(cluster.early))
     known = len(cluster.early)
     prepare(cluster)
@@ -109,7 +109,7 @@ def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     return Decision(cluster, tuple(cluster.records), tuple(plan.actions), graph, summary)
 
 
-def _plan_actions(plan: Plan) -> None:
+def _plan_actions(plan: ActionPlan) -> None:
     handle_deferred(plan)
     create_probes(plan)
     clear_removed_failcounts(plan)

@@ -9,26 +9,26 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.scheduler.actions.action import Action, Edge, notify_key, operation_key
-from hasim.pacemaker.scheduler.actions.connection import find_router_node
+from hasim.pacemaker.scheduler.actions.action import Action, OrderingEdge, notify_key, operation_key
 from hasim.pacemaker.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
 from hasim.pacemaker.scheduler.actions.notify import send_notifications
 from hasim.pacemaker.scheduler.actions.operation_meta import action_meta, operation_parameters
+from hasim.pacemaker.scheduler.actions.remote_connection import find_router_node
 from hasim.pacemaker.scheduler.history.parameter_changes import container_host
 from hasim.pacemaker.scheduler.ordering.inputs import is_eligible, is_input
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _CLUSTER_TASKS = frozenset({"stonith", "do_shutdown", "clear_failcount", "lrm_delete"})
 
 
-def build_transition(plan: Plan) -> Transition:
+def build_transition(plan: ActionPlan) -> Transition:
     """Return the transition that carries out a plan."""
     builder = _GraphBuilder(plan)
     for resource in plan.cluster.resources:
@@ -60,7 +60,7 @@ def _root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
 
 @dataclass(slots=True)
 class _GraphBuilder:
-    plan: Plan
+    plan: ActionPlan
     synapses: list[Synapse] = field(default_factory=list)
     seen: set[int] = field(default_factory=set)
 
@@ -115,7 +115,7 @@ def _merge_inputs(action: Action) -> None:
     """Sort the edges from an action's predecessors by id, and merge those from the same one."""
     if len(action.before) < 2:
         return
-    merged: dict[int, Edge] = {}
+    merged: dict[int, OrderingEdge] = {}
     for edge in sorted(action.before, key=lambda edge: edge.action.id):
         known = merged.get(edge.action.id)
         if known is None:
@@ -125,7 +125,7 @@ def _merge_inputs(action: Action) -> None:
     action.before[:] = merged.values()
 
 
-def graph_action(plan: Plan, action: Action) -> GraphAction:
+def graph_action(plan: ActionPlan, action: Action) -> GraphAction:
     """Return the `GraphAction` for a planned action."""
     pseudo = bool(action.flags & PSEUDO)
     kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
@@ -181,7 +181,7 @@ def _reference(resource: Primitive) -> PrimitiveReference:
     return PrimitiveReference(id, resource.agent_class, resource.type, resource.provider, long_id)
 
 
-def _note_maintenance(plan: Plan) -> None:
+def _note_maintenance(plan: ActionPlan) -> None:
     """Plan the pseudo-action that records which remote nodes entered or left maintenance, if any did."""
     if _maintenance(plan.cluster):
         plan.pseudo("maintenance_nodes").flags |= FORCED
@@ -192,7 +192,7 @@ def _maintenance(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
     return tuple((node.id, node.maintenance) for node in changed)
 
 
-def _downed(plan: Plan, action: Action) -> tuple[str, ...]:
+def _downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
     """The ids of the nodes that an action takes down: fencing a node also its guests, a connection's stop its node."""
     if action.node is None:
         return ()
@@ -211,7 +211,7 @@ def _host(guest: Node) -> Node | None:
     return launcher.active_on[0] if launcher is not None and launcher.active_on else None
 
 
-def _attributes(plan: Plan, action: Action, *, with_node: bool) -> Mapping[str, str]:
+def _attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> Mapping[str, str]:
     feature_set = ".".join(map(str, plan.cluster.cib.feature_set))
     attributes = {"crm_feature_set": feature_set} if feature_set else {}
     for name, value in operation_parameters(action).items():

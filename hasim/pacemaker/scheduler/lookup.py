@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib.element import Element
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Resource
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def find_resource(cluster: WorkingSet, name: str) -> Resource | None:

@@ -10,14 +10,6 @@ cluster     `WorkingSet`, `ClusterOptions`, `RequestedAction`, `ResourceHistory`
 =========== ===================================================================
 """
 
-from hasim.pacemaker.scheduler.cluster import (
-    ClusterOptions,
-    FailedOperation,
-    RequestedAction,
-    RequestedActionKind,
-    ResourceHistory,
-    WorkingSet,
-)
 from hasim.pacemaker.scheduler.constraints import (
     Colocation,
     Location,
@@ -29,7 +21,22 @@ from hasim.pacemaker.scheduler.constraints import (
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.pacemaker.scheduler.roles import MultipleActive, OnFail, Requires, Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Discovery, ScoreCause, ScoreEntry, ScoreRecord, ScoreTable
+from hasim.pacemaker.scheduler.scores import (
+    CauseKind,
+    ResourceDiscovery,
+    ScoreCause,
+    ScoreEntry,
+    ScoreRecord,
+    ScoreTable,
+)
+from hasim.pacemaker.scheduler.working_set import (
+    ClusterOptions,
+    FailedOperation,
+    RequestedAction,
+    RequestedActionKind,
+    ResourceHistory,
+    WorkingSet,
+)
 
 __all__ = [
     "Bundle",
@@ -37,7 +44,6 @@ __all__ = [
     "Clone",
     "ClusterOptions",
     "Colocation",
-    "Discovery",
     "FailedOperation",
     "Group",
     "Location",
@@ -53,6 +59,7 @@ __all__ = [
     "RequestedActionKind",
     "Requires",
     "Resource",
+    "ResourceDiscovery",
     "ResourceHistory",
     "Role",
     "ScoreCause",

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
-from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _CONNECTION = {"class": "ocf", "provider": "pacemaker", "type": "remote"}
 _COPIED = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}

@@ -21,8 +21,8 @@ from hasim.pacemaker.scheduler.scores import ScoreTable
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.constraints import Colocation, Location, TicketConstraint
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _NEED_FENCING = (Requires.FENCING, Requires.UNFENCING)
 
@@ -266,7 +266,7 @@ class Primitive(Resource):
     ambiguous: set[tuple[str, int]] = field(default_factory=set)
     """The names and intervals that several operations share."""
     parameters_on: dict[Node | None, dict[str, str]] = field(default_factory=dict)
-    """Instance attributes by node, as far as they were asked for (see `hasim.pacemaker.scheduler.parameters`)."""
+    """A cache of the instance attributes by node."""
     utilization: dict[str, int] = field(default_factory=dict)
     is_remote_connection: bool = False
     """An ocf:pacemaker:remote resource; the connection to a remote or guest node."""

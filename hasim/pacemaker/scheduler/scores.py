@@ -98,7 +98,7 @@ class ScoreCause:
     because: tuple[ScoreCause, ...] = ()
 
 
-class Discovery(IntEnum):
+class ResourceDiscovery(IntEnum):
     """Where a resource is probed (``resource-discovery``); of several constraints the greatest value wins."""
 
     ALWAYS = 0
@@ -117,7 +117,7 @@ class ScoreEntry:
     node: Node
     score: int = 0
     count: int = 0
-    discovery: Discovery = Discovery.ALWAYS
+    discovery: ResourceDiscovery = ResourceDiscovery.ALWAYS
     causes: tuple[ScoreCause, ...] = ()
 
     def copy(self) -> ScoreEntry:

@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.reason import Reason
 
@@ -57,7 +57,7 @@ class TransitionSummary:
     resources: tuple[ResourceRow, ...] = ()
 
 
-def summarize(plan: Plan) -> TransitionSummary:
+def summarize(plan: ActionPlan) -> TransitionSummary:
     """Return the summary of a plan whose orderings have been applied."""
     fencing = [
         FencingRow(action.node.name, action.meta["stonith_action"], action.reason, _launcher_name(action.node))
@@ -75,7 +75,7 @@ def _launcher_name(node: Node) -> str:
     return launcher.id if launcher is not None else ""
 
 
-def _add_rows(plan: Plan, resource: Resource, rows: list[ResourceRow]) -> None:
+def _add_rows(plan: ActionPlan, resource: Resource, rows: list[ResourceRow]) -> None:
     if isinstance(resource, Primitive):
         rows.extend(_RowBuilder(plan, resource).rows())
         return
@@ -97,7 +97,7 @@ def _parts(resource: Resource) -> Iterator[Resource]:
 class _RowBuilder:
     """Makes the summary rows of one primitive from its actions."""
 
-    def __init__(self, plan: Plan, resource: Primitive) -> None:
+    def __init__(self, plan: ActionPlan, resource: Primitive) -> None:
         self.plan = plan
         self.resource = resource
         self.current = resource.current_node

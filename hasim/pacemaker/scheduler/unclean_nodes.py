@@ -5,10 +5,10 @@ Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.working_set import RequestedAction, RequestedActionKind, WorkingSet
 
 
 def request_fencing(

@@ -14,7 +14,7 @@ from hasim.pacemaker.simulate.status_builder import DOWN, UP, StatusBuilder
 from hasim.pacemaker.simulate.transition import OperationSpec, record_result
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 BOOTSTRAP = "cib-bootstrap-options"
 

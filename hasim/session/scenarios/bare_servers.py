@@ -6,7 +6,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.mount_table import with_device
 from hasim.linux.network import Network
 from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
-from hasim.pacemaker.daemon_state import NodeStack
+from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.fencing.hardware import list_hardware_hosts
 from hasim.pacemaker.sbd.disk import STORAGES, create_shared_disks
 from hasim.pacemaker.world import World
@@ -39,7 +39,7 @@ def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: in
         nodes=options.nodes,
         network=Network(dict(options.addresses), hosts=hosts, second=second),
         machines=machines,
-        stacks={name: NodeStack() for name in options.nodes},
+        stacks={name: NodeDaemonStates() for name in options.nodes},
         time=time,
         disks=create_shared_disks(),
     )

@@ -11,7 +11,7 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.pacemaker.agents import format_agent_name, list_agents
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 
 SOFTWARE_FENCE_AGENTS: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
 """Fence agents that need no hardware."""

@@ -19,7 +19,7 @@ from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.reachability import is_address
 from hasim.linux.services.systemd import reload_unit_files
 from hasim.linux.services.unitfile import VENDOR, normalize_unit_name
-from hasim.pacemaker.daemon_state import NodeStack
+from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
@@ -109,7 +109,7 @@ def _configure_remote_addresses(
     return machines
 
 
-def _set_remote_port(stack: NodeStack, port: str) -> NodeStack:
+def _set_remote_port(stack: NodeDaemonStates, port: str) -> NodeDaemonStates:
     """Make pacemaker-remoted listen on a custom port."""
     if stack.remoted is None or not port.isdecimal():
         return stack

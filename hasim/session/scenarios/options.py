@@ -13,7 +13,7 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import LANGUAGES
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.http_client import start_client
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.pacemaker.world import World
 from hasim.session.errors import check_name

@@ -29,14 +29,14 @@ from hasim.pacemaker.daemons.cibstore import get_cib
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.executor import MISSING
 from hasim.pacemaker.remote.router_node import find_router_node, is_remote
-from hasim.pacemaker.scheduler.cluster import ResourceHistory, WorkingSet
-from hasim.pacemaker.scheduler.history.outcome import expected_rc
 from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
+from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.history.sorting import PENDING, find_active_recurring
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import ResourceHistory, WorkingSet
 from hasim.pacemaker.settle import settle
 from hasim.pacemaker.world import ImportedFailure, ImportedStatus, MutableCluster, World
 from hasim.session.scenarios.running_cluster import adopt_config, commit_config, find_first_online

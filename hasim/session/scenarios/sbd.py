@@ -10,7 +10,7 @@ from hasim.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import with_device
 from hasim.linux.services.unitfile import list_enablement_links, read_unit
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
 from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout

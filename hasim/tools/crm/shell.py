@@ -6,15 +6,15 @@ import shlex
 from dataclasses import dataclass, field, replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
 from hasim.tools.crm.console import Console
 from hasim.tools.crm.preferences import Preferences
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.normalize import normalize_cibadmin_output, normalize_for_storage
 from hasim.tools.crmsh.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
 from hasim.tools.crmsh.schema import CibSchema
@@ -54,7 +54,7 @@ class CrmShell:
         self.shadow_is_temporary = False
         self.scratch_status = ScratchStatus()
         self.report: object = None
-        """The `HistoryReport`, or None before the ``history`` level is used."""
+        """The `HistoryState`, or None before the ``history`` level is used."""
         self.console = Console(context)
         self.preferences = Preferences()
         self.stack = [root]

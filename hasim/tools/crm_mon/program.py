@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Dialect, Element, write_xml
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.xml import escape_non_ascii
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program

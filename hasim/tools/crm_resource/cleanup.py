@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.scheduler.model import FailedOperation, Node, Primitive, Resource
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError

@@ -11,7 +11,7 @@ from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Node, Primitive
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
-from hasim.pacemaker.scheduler.parameters import parameters
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 from hasim.tools.hash_order import sort_in_hash_order
 

@@ -6,7 +6,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.pacemaker.scheduler.model import Clone, Group, Primitive, Resource
-from hasim.pacemaker.scheduler.parameters import parameters
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.tools.crm_resource.invocation import Invocation, ToolError
 
 _INVALID = 78

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.crm_resource import invocation, query
 from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh

@@ -16,7 +16,7 @@ from hasim.pacemaker.daemon_state import OperationRequest
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.operations import operation_options
-from hasim.pacemaker.scheduler.parameters import parameters
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.unsupported import get_agent_path
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 from hasim.tools.crm_resource.query import list_locations

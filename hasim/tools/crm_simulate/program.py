@@ -10,17 +10,17 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.dates import parse_date
 from hasim.cib.values import parse_integer
 from hasim.linux.programs.context import ProgramContext
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision, decide
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.summary_text import summary_lines
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import VersionPolicy
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.injection import UnknownNodeError, inject
 from hasim.pacemaker.simulate.transition import OperationSpec, simulate_transition
 from hasim.tools.crm_simulate import text_output

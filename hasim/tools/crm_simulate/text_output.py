@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect, Element
 from hasim.cib.score import format_score
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.scores import ScoreRecord
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.transition import SimulatedAction
 from hasim.tools.status_format import (
     DisplayOptions,

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator
 
 from hasim.cib import Element
 from hasim.linux.programs.context import ProgramContext
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.summary import ResourceRow, TransitionSummary
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.injection import InjectedChange
 from hasim.pacemaker.simulate.transition import SimulatedAction
 from hasim.tools.crm_mon.options import MonitorOptions, Section

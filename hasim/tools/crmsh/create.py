@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from hasim.cib import Element, write_xml_line
-from hasim.tools.crmsh import object_kinds, references
+from hasim.tools.crmsh import constraint_references, object_kinds
 from hasim.tools.crmsh.agents import get_agent, get_agent_name
 from hasim.tools.crmsh.delete import remove
 from hasim.tools.crmsh.draft_cib import DraftCib
@@ -62,7 +62,9 @@ def create_element(draft: DraftCib, element: Element) -> bool:
 def _check_references(draft: DraftCib, constraint: Element) -> bool:
     """Check that a constraint's resources exist, which crmsh requires only in dialect 1.1."""
     missing = [
-        id_ for id_ in references.list_referenced_resources(constraint) if draft.inventory.find_resource(id_) is None
+        id_
+        for id_ in constraint_references.list_referenced_resources(constraint)
+        if draft.inventory.find_resource(id_) is None
     ]
     for id_ in missing:
         draft.messages.error(f"constraint {constraint.id} references a resource {id_} which doesn't exist")
@@ -99,8 +101,8 @@ def ensure_id(draft: DraftCib, element: Element) -> Element | None:
 def complete_element(draft: DraftCib, element: Element, old: Element | None) -> Element:
     """Complete a parsed element: add ids, resolve id-refs to sets, and put in the members of containers."""
     element = assign_ids(element, old, draft.inventory.copy_ids())
-    element = references.resolve_set_ids(element, draft.make_parse_context())
-    element, missing = references.resolve_members(element, draft.find_element)
+    element = constraint_references.resolve_set_ids(element, draft.make_parse_context())
+    element, missing = constraint_references.resolve_members(element, draft.find_element)
     _report_missing(draft, missing, element.id)
     return element
 
@@ -139,8 +141,8 @@ def _reparse(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: 
     text = format_statement(kind, id_, bare, FormatContext(node_count=len(draft.inventory.node_names)), broken=False)
     context = draft.make_parse_context()
     try:
-        read = references.resolve_set_ids(parse_line(text or "", context), context)
-        _report_missing(draft, references.resolve_members(read, draft.find_element)[1], id_)
+        read = constraint_references.resolve_set_ids(parse_line(text or "", context), context)
+        _report_missing(draft, constraint_references.resolve_members(read, draft.find_element)[1], id_)
     except (StatementSyntaxError, QuoteError) as fault:
         draft.messages.error(str(fault))
 
@@ -173,7 +175,7 @@ def _redirect_constraints(draft: DraftCib, element: Element, id_: str) -> None:
             if constraint is not None:
                 draft.redirect(constraint, child.id, id_)
     for constraint in draft.find_constraints(id_):
-        if references.is_degenerate(constraint.element, id_):
+        if constraint_references.is_degenerate(constraint.element, id_):
             remove(draft, constraint, quiet=True)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.tools.crmsh import references
+from hasim.tools.crmsh import constraint_references
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.formatter.configuration import sort_for_display
 from hasim.tools.crmsh.object_index import CibObject
@@ -97,17 +97,17 @@ def _remove_from_constraint(draft: DraftCib, name: str, item: CibObject, freed: 
     constraint = draft.inventory.find_resource(name)
     if constraint is None:
         return
-    if references.is_simple(constraint.element) and freed:
+    if constraint_references.is_simple(constraint.element) and freed:
         draft.redirect(constraint, item.id, freed[0].id)
         constraint = draft.inventory.find_resource(name)
         assert constraint is not None
-    element = references.remove_reference(constraint.element, item.id)
+    element = constraint_references.remove_reference(constraint.element, item.id)
     lost = element is not constraint.element
     if lost:
         draft.replace(constraint, element)
         constraint = draft.inventory.find_resource(name)
         assert constraint is not None
-    if references.is_degenerate(element, item.id):
+    if constraint_references.is_degenerate(element, item.id):
         remove(draft, constraint, quiet=quiet)
         if not quiet:
             draft.messages.info(f"hanging {constraint} deleted")

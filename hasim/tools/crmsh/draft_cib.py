@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.tools.crmsh import references
-from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh import constraint_references
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, RESOURCE_TAGS, ObjectKind, list_child_resources
 from hasim.tools.crmsh.parser.cursor import ParseContext
@@ -118,7 +118,7 @@ class DraftCib:
 
     def find_constraints(self, resource: str) -> list[CibObject]:
         """Return the constraints that name a resource."""
-        return [item for item in self.inventory.items if references.refers_to(item.element, resource)]
+        return [item for item in self.inventory.items if constraint_references.refers_to(item.element, resource)]
 
     def can_delete(self, id_: str) -> bool:
         """Return whether an object may be deleted: everything except running, managed resources other than groups."""
@@ -143,7 +143,7 @@ class DraftCib:
 
     def redirect(self, constraint: CibObject, old: str, new: str) -> None:
         """Replace the resource `old` by `new` in a constraint, with a message."""
-        element = references.rename_reference(constraint.element, old, new)
+        element = constraint_references.rename_reference(constraint.element, old, new)
         if element is not constraint.element:
             self.replace(constraint, element)
             self.messages.info(f"modified {constraint} from {old} to {new}")
@@ -154,7 +154,7 @@ class DraftCib:
             return []
         return [
             id_
-            for id_ in references.list_referenced_resources(item.element)
+            for id_ in constraint_references.list_referenced_resources(item.element)
             if self.inventory.find_resource(id_) is None
         ]
 

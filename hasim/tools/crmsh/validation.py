@@ -10,12 +10,12 @@ import re
 from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
-from hasim.tools.crmsh import references
+from hasim.tools.crmsh import constraint_references
 from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
 from hasim.tools.crmsh.create import merge_elements
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib, Key
 from hasim.tools.crmsh.duration import parse_milliseconds
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS
 from hasim.tools.crmsh.properties import (
@@ -272,7 +272,7 @@ class ObjectValidator:
 
     def _check_child_references(self, item: CibObject) -> int:
         worst = 0
-        names: list[str] = list(references.list_referenced_resources(item.element))
+        names: list[str] = list(constraint_references.list_referenced_resources(item.element))
         if not names:  # a location by pattern: crm looks for a resource called None
             names = ["None"]
         for id_ in names:

@@ -12,7 +12,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
 
-class ValueKind(Enum):
+class AttributeKind(Enum):
     """The kind of an attribute, as (CIB section, tag of its attribute sets)."""
 
     PROPERTY = ("crm_config", "cluster_property_set")
@@ -36,14 +36,14 @@ class ValueKind(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class ValueChange:
+class AttributeChange:
     """An attribute is set, or deleted if `new` is None.
 
     `owner` is the id of the node or resource, empty for properties and defaults. `set_id` is the id of the set that
     has the value or, for a new one, of the first set of its kind; empty if there is none.
     """
 
-    kind: ValueKind
+    kind: AttributeKind
     owner: str
     name: str
     old: str | None
@@ -63,7 +63,7 @@ class ValueChange:
         return set_pair(cib, holder, self.kind.set_tag, self.name, self.new, set_id=set_id)[0]
 
 
-def find_value_owner(cib: Cib, kind: ValueKind, owner: str) -> Element | None:
+def find_value_owner(cib: Cib, kind: AttributeKind, owner: str) -> Element | None:
     """Return the element that contains the sets for this kind of value; None if there is none."""
     if kind.section == "nodes":
         return next((node for node in cib.nodes.all("node") if node.id == owner), None)
@@ -82,7 +82,7 @@ class OperationChange:
 
     def apply(self, cib: Cib) -> Cib:
         """Return the CIB after this change."""
-        resource = find_value_owner(cib, ValueKind.META, self.resource)
+        resource = find_value_owner(cib, AttributeKind.META, self.resource)
         assert resource is not None
         if self.old is not None:
             return cib.edit(next(descendant for descendant in resource.walk() if descendant is self.old), self.new)
@@ -200,7 +200,7 @@ class SectionReplacement:
 
 
 Change = (
-    ValueChange
+    AttributeChange
     | OperationChange
     | ObjectCreation
     | ObjectDeletion

@@ -7,6 +7,7 @@ from collections.abc import Collection, Sequence
 
 from hasim.cib import Cib, Element
 from hasim.tools.equivalents.changes import (
+    AttributeChange,
     Change,
     ConstraintClearing,
     ContainerCreation,
@@ -16,7 +17,6 @@ from hasim.tools.equivalents.changes import (
     ObjectReplacement,
     OperationChange,
     SectionReplacement,
-    ValueChange,
 )
 from hasim.tools.equivalents.language import ShellCommand
 
@@ -45,7 +45,7 @@ class CommandGenerator(ABC):
     def generate(self, change: Change) -> list[ShellCommand]:
         """Return the commands that make one change to the current configuration."""
         match change:
-            case ValueChange():
+            case AttributeChange():
                 return self._change_value(change)
             case OperationChange():
                 return self._change_operation(change)
@@ -69,7 +69,7 @@ class CommandGenerator(ABC):
         return next(descendant for descendant in self.cib.resources.walk() if descendant.id == id)
 
     @abstractmethod
-    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
+    def _change_value(self, change: AttributeChange) -> list[ShellCommand]:
         """Generate the commands that set or delete an attribute."""
 
     @abstractmethod

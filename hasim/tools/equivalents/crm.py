@@ -10,6 +10,8 @@ from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
 from hasim.tools.crmsh.parser.tokenizer import tokenize
 from hasim.tools.crmsh.schema import CibSchema
 from hasim.tools.equivalents.changes import (
+    AttributeChange,
+    AttributeKind,
     ConstraintClearing,
     ContainerCreation,
     ContainerRemoval,
@@ -18,21 +20,23 @@ from hasim.tools.equivalents.changes import (
     ObjectReplacement,
     OperationChange,
     SectionReplacement,
-    ValueChange,
-    ValueKind,
 )
 from hasim.tools.equivalents.equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 from hasim.tools.equivalents.low_level import LowLevelGenerator, get_node_name, match_move_or_ban
 
-_SET_VERBS = {ValueKind.PARAMETER: "param", ValueKind.META: "meta", ValueKind.UTILIZATION: "utilization"}
+_SET_VERBS = {AttributeKind.PARAMETER: "param", AttributeKind.META: "meta", AttributeKind.UTILIZATION: "utilization"}
 _DEFAULT_SETS = {
-    ValueKind.PROPERTY: "cib-bootstrap-options",
-    ValueKind.RSC_DEFAULT: "rsc-options",
-    ValueKind.OP_DEFAULT: "op-options",
+    AttributeKind.PROPERTY: "cib-bootstrap-options",
+    AttributeKind.RSC_DEFAULT: "rsc-options",
+    AttributeKind.OP_DEFAULT: "op-options",
 }
-_KEYWORDS = {ValueKind.PROPERTY: "property", ValueKind.RSC_DEFAULT: "rsc_defaults", ValueKind.OP_DEFAULT: "op_defaults"}
+_KEYWORDS = {
+    AttributeKind.PROPERTY: "property",
+    AttributeKind.RSC_DEFAULT: "rsc_defaults",
+    AttributeKind.OP_DEFAULT: "op_defaults",
+}
 _META_VERBS = {
     ("target-role", "Started"): "start",
     ("target-role", "Stopped"): "stop",
@@ -78,7 +82,7 @@ class CrmGenerator(HighLevelGenerator):
         members = {child.id for child in change.element.children}
         return self._fall_back(change) if self._is_referenced(members) else [self._format_statement(change.element)]
 
-    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
+    def _change_value(self, change: AttributeChange) -> list[ShellCommand]:
         if change.kind in _KEYWORDS:
             if change.new is None:
                 return self._fall_back(change)
@@ -89,17 +93,17 @@ class CrmGenerator(HighLevelGenerator):
             return [self._set_node_value(change)]
         return self._set_resource_value(change)
 
-    def _set_node_value(self, change: ValueChange) -> ShellCommand:
+    def _set_node_value(self, change: AttributeChange) -> ShellCommand:
         node = get_node_name(self.cib, change.owner)
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
-        if change.kind is ValueKind.NODE_UTILIZATION:
+        if change.kind is AttributeKind.NODE_UTILIZATION:
             return make_command("crm", "node", "utilization", node, *words)
         verb = self._find_node_verb(change)
         if verb is not None:
             return make_command("crm", "node", verb, node)
         return make_command("crm", "node", "attribute", node, *words)
 
-    def _set_resource_value(self, change: ValueChange) -> list[ShellCommand]:
+    def _set_resource_value(self, change: AttributeChange) -> list[ShellCommand]:
         verb = self._find_meta_verb(change)
         if verb:
             return [make_command("crm", "resource", verb, change.owner)]
@@ -109,9 +113,9 @@ class CrmGenerator(HighLevelGenerator):
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
         return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
-    def _find_meta_verb(self, change: ValueChange) -> str:
+    def _find_meta_verb(self, change: AttributeChange) -> str:
         """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
-        if change.kind is not ValueKind.META:
+        if change.kind is not AttributeKind.META:
             return ""
         value = change.new
         if value is None:

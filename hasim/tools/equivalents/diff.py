@@ -12,6 +12,8 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.tools.equivalents.changes import (
+    AttributeChange,
+    AttributeKind,
     Change,
     ConstraintClearing,
     ContainerCreation,
@@ -21,18 +23,16 @@ from hasim.tools.equivalents.changes import (
     ObjectReplacement,
     OperationChange,
     SectionReplacement,
-    ValueChange,
-    ValueKind,
 )
 from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain, normalize_config
 
 _VALUE_SECTIONS = {
-    "crm_config": ValueKind.PROPERTY,
-    "rsc_defaults": ValueKind.RSC_DEFAULT,
-    "op_defaults": ValueKind.OP_DEFAULT,
+    "crm_config": AttributeKind.PROPERTY,
+    "rsc_defaults": AttributeKind.RSC_DEFAULT,
+    "op_defaults": AttributeKind.OP_DEFAULT,
 }
-_NODE_KINDS = (ValueKind.NODE_ATTRIBUTE, ValueKind.NODE_UTILIZATION)
-_RESOURCE_KINDS = (ValueKind.PARAMETER, ValueKind.META, ValueKind.UTILIZATION)
+_NODE_KINDS = (AttributeKind.NODE_ATTRIBUTE, AttributeKind.NODE_UTILIZATION)
+_RESOURCE_KINDS = (AttributeKind.PARAMETER, AttributeKind.META, AttributeKind.UTILIZATION)
 _MEMBERS = ("primitive", "group")
 
 
@@ -106,7 +106,7 @@ def _diff_within_section(old: Element, new: Element, name: str) -> list[Change] 
     return _diff_objects(old, new, name)
 
 
-def _diff_values(old: Element, new: Element, kinds: Sequence[ValueKind], owner: str) -> list[Change] | None:
+def _diff_values(old: Element, new: Element, kinds: Sequence[AttributeKind], owner: str) -> list[Change] | None:
     """Return the changes of attributes; None if sets differ that are not plain."""
     changes: list[Change] = []
     for kind in kinds:
@@ -123,7 +123,7 @@ def _diff_values(old: Element, new: Element, kinds: Sequence[ValueKind], owner: 
                 set_id = previous[0] if previous is not None else only
                 value = other[1] if other is not None else None
                 changes.append(
-                    ValueChange(kind, owner, name, previous[1] if previous is not None else None, value, set_id)
+                    AttributeChange(kind, owner, name, previous[1] if previous is not None else None, value, set_id)
                 )
     return changes
 

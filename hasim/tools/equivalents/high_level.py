@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import ClassVar
 
 from hasim.cib.values import is_true, parse_boolean
-from hasim.tools.equivalents.changes import Change, ConstraintClearing, ObjectDeletion, ValueChange
+from hasim.tools.equivalents.changes import AttributeChange, Change, ConstraintClearing, ObjectDeletion
 from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand
 from hasim.tools.equivalents.low_level import LowLevelGenerator
@@ -40,13 +40,13 @@ class HighLevelGenerator(CommandGenerator):
         """Return the low-level commands for a change that the language has no command for, marked as not native."""
         return [ShellCommand(command.line, native=False) for command in LowLevelGenerator(self.cib).generate(change)]
 
-    def _find_node_verb(self, change: ValueChange) -> str | None:
+    def _find_node_verb(self, change: AttributeChange) -> str | None:
         """Find the verb (such as `standby`) that sets a node attribute to this value, or return None."""
         off = change.new is None or parse_boolean(change.new) is False
         verb = self.NODE_VERBS.get((change.name, is_true(change.new)))
         return verb if verb is not None and (off or change.new == self.WRITTEN[change.name]) else None
 
-    def _affects_only_itself(self, change: ValueChange) -> bool:
+    def _affects_only_itself(self, change: AttributeChange) -> bool:
         """Return whether the verb for a meta-attribute changes only this resource, not its container or members."""
         resource = self.get_resource(change.owner)
         container = next(descendant for descendant in self.cib.resources.walk() if resource in descendant.children)

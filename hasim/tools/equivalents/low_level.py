@@ -10,13 +10,13 @@ from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 
 _SCOPES = {
-    changes.ValueKind.RSC_DEFAULT: ["--type", "rsc_defaults"],
-    changes.ValueKind.OP_DEFAULT: ["--type", "op_defaults"],
+    changes.AttributeKind.RSC_DEFAULT: ["--type", "rsc_defaults"],
+    changes.AttributeKind.OP_DEFAULT: ["--type", "op_defaults"],
 }
 _FLAGS = {
-    changes.ValueKind.META: ["--meta"],
-    changes.ValueKind.UTILIZATION: ["--utilization"],
-    changes.ValueKind.NODE_UTILIZATION: ["--utilization"],
+    changes.AttributeKind.META: ["--meta"],
+    changes.AttributeKind.UTILIZATION: ["--utilization"],
+    changes.AttributeKind.NODE_UTILIZATION: ["--utilization"],
 }
 
 
@@ -41,14 +41,14 @@ def match_move_or_ban(cib: Cib, change: changes.ObjectCreation) -> tuple[str, st
 class LowLevelGenerator(CommandGenerator):
     """Turns changes into commands of the low-level tools."""
 
-    def _change_value(self, change: changes.ValueChange) -> list[ShellCommand]:
+    def _change_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         return [
             self._set_resource_value(change) if change.kind.section == "resources" else self._set_other_value(change)
         ]
 
-    def _set_other_value(self, change: changes.ValueChange) -> ShellCommand:
+    def _set_other_value(self, change: changes.AttributeChange) -> ShellCommand:
         if (
-            change.kind is changes.ValueKind.NODE_ATTRIBUTE
+            change.kind is changes.AttributeKind.NODE_ATTRIBUTE
             and change.name == "standby"
             and not self.get_set_name_option(change)
         ):
@@ -60,18 +60,18 @@ class LowLevelGenerator(CommandGenerator):
         words += ["--delete"] if change.new is None else ["--update", change.new]
         return make_command(*words, *self.get_set_name_option(change))
 
-    def get_set_name_option(self, change: changes.ValueChange) -> list[str]:
+    def get_set_name_option(self, change: changes.AttributeChange) -> list[str]:
         """Return the option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
         section = change.kind.section
         usual = {
-            changes.ValueKind.PROPERTY: "cib-bootstrap-options",
-            changes.ValueKind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
-            changes.ValueKind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
+            changes.AttributeKind.PROPERTY: "cib-bootstrap-options",
+            changes.AttributeKind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
+            changes.AttributeKind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
         }.get(change.kind, f"{section}-options" if section != "resources" else f"{change.owner}-{change.kind.set_tag}")
         needed = change.set_id and change.old is None and change.set_id != usual
         return ["--set-name", change.set_id] if needed else []
 
-    def _set_resource_value(self, change: changes.ValueChange) -> ShellCommand:
+    def _set_resource_value(self, change: changes.AttributeChange) -> ShellCommand:
         words = ["crm_resource", "--resource", change.owner, *_FLAGS.get(change.kind, [])]
         if change.new is None:
             words += ["--delete-parameter", change.name]
@@ -81,7 +81,7 @@ class LowLevelGenerator(CommandGenerator):
             *words, *self.get_set_name_option(change), *(["--force"] if self.targets_other_resource(change) else [])
         )
 
-    def targets_other_resource(self, change: changes.ValueChange) -> bool:
+    def targets_other_resource(self, change: changes.AttributeChange) -> bool:
         """Return whether crm_resource, unless forced, would also look for the value in a parent or child."""
         resource = self.get_resource(change.owner)
         tag = change.kind.set_tag

@@ -6,6 +6,8 @@ from hasim.cib import Element
 from hasim.tools.crmsh.agents import get_resource_agent
 from hasim.tools.crmsh.properties import PROPERTIES
 from hasim.tools.equivalents.changes import (
+    AttributeChange,
+    AttributeKind,
     ConstraintClearing,
     ContainerCreation,
     ContainerRemoval,
@@ -14,8 +16,6 @@ from hasim.tools.equivalents.changes import (
     ObjectReplacement,
     OperationChange,
     SectionReplacement,
-    ValueChange,
-    ValueKind,
 )
 from hasim.tools.equivalents.equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
@@ -30,7 +30,10 @@ from hasim.tools.equivalents.pcs_resources import (
     has_parameters,
 )
 
-_DEFAULTS = {ValueKind.RSC_DEFAULT: ["resource", "defaults"], ValueKind.OP_DEFAULT: ["resource", "op", "defaults"]}
+_DEFAULTS = {
+    AttributeKind.RSC_DEFAULT: ["resource", "defaults"],
+    AttributeKind.OP_DEFAULT: ["resource", "op", "defaults"],
+}
 _NODE_VERBS = {("standby", True): "standby", ("standby", False): "unstandby"}
 _NODE_VERBS |= {("maintenance", True): "maintenance", ("maintenance", False): "unmaintenance"}
 _WRITTEN = {"standby": "on", "maintenance": "on"}
@@ -48,11 +51,11 @@ class PcsGenerator(HighLevelGenerator):
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
 
-    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
+    def _change_value(self, change: AttributeChange) -> list[ShellCommand]:
         value = f"{change.name}={change.new or ''}"
         if change.new == "":  # pcs would delete the value instead
             return self._fall_back(change)
-        if change.kind is ValueKind.PROPERTY:
+        if change.kind is AttributeKind.PROPERTY:
             return [_set_property(change)]
         if change.kind in _DEFAULTS:
             return [make_command("pcs", *_DEFAULTS[change.kind], "update", value)]
@@ -60,21 +63,21 @@ class PcsGenerator(HighLevelGenerator):
             return [self._set_node_value(change, value)]
         return self._set_resource_value(change, value)
 
-    def _set_node_value(self, change: ValueChange, value: str) -> ShellCommand:
+    def _set_node_value(self, change: AttributeChange, value: str) -> ShellCommand:
         node = get_node_name(self.cib, change.owner)
-        if change.kind is ValueKind.NODE_UTILIZATION:
+        if change.kind is AttributeKind.NODE_UTILIZATION:
             return make_command("pcs", "node", "utilization", node, value)
         verb = self._find_node_verb(change)
         if verb is not None:
             return make_command("pcs", "node", verb, node)
         return make_command("pcs", "node", "attribute", node, value)
 
-    def _set_resource_value(self, change: ValueChange, value: str) -> list[ShellCommand]:
+    def _set_resource_value(self, change: AttributeChange, value: str) -> list[ShellCommand]:
         resource = self.get_resource(change.owner)
         noun = get_pcs_noun(resource)
-        if change.kind is ValueKind.UTILIZATION:
+        if change.kind is AttributeKind.UTILIZATION:
             return [make_command("pcs", "resource", "utilization", change.owner, value)]
-        if change.kind is ValueKind.META:
+        if change.kind is AttributeKind.META:
             verb = self._find_meta_verb(change)
             if verb:
                 return [make_command("pcs", noun if verb in ("enable", "disable") else "resource", verb, change.owner)]
@@ -88,7 +91,7 @@ class PcsGenerator(HighLevelGenerator):
         )
         return [make_command("pcs", noun, "update", change.owner, value, *force)]
 
-    def _find_meta_verb(self, change: ValueChange) -> str:
+    def _find_meta_verb(self, change: AttributeChange) -> str:
         """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
         resource = self.get_resource(change.owner)
         if not self._affects_only_itself(change):
@@ -177,7 +180,7 @@ class PcsGenerator(HighLevelGenerator):
         return self._fall_back(change)
 
 
-def _set_property(change: ValueChange) -> ShellCommand:
+def _set_property(change: AttributeChange) -> ShellCommand:
     if change.new is None:
         return make_command("pcs", "property", "unset", change.name)
     force = [] if change.name in PROPERTIES else ["--force"]

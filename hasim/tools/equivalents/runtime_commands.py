@@ -15,7 +15,7 @@ from hasim.cib import CibError
 from hasim.tools.equivalents.language import CommandLanguage, ShellCommand, make_command
 from hasim.tools.equivalents.verbs import get_verb, select_optional_parts
 from hasim.tools.options import UsageError, parse_args
-from hasim.tools.tool_registry import get_tool
+from hasim.tools.tool_spec_registry import get_tool
 
 Row = tuple[Sequence[str], Sequence[str], Sequence[str]]
 

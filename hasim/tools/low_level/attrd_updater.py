@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options

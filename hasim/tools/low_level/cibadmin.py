@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.elements import (
     EditError,
     XPathError,

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext

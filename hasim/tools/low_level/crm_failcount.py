@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from hasim.cib import INFINITY, Cib
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add, parse_score
 from hasim.linux.programs.context import ProgramContext

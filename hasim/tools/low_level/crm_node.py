@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib.connection import ClusterMember, NotConnectedError
+from hasim.cib.cluster_connection import ClusterMember, NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program

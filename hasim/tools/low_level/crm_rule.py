@@ -6,7 +6,7 @@ import re
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.dates import add_period, parse_date
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs

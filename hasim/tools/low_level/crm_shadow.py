@@ -7,7 +7,7 @@ starts a new shell with this variable unless -b is given; here it always prints 
 from __future__ import annotations
 
 from hasim.cib import Cib, write_xml
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.edits.patchset import create_patchset
 from hasim.linux.programs.context import ProgramContext
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options

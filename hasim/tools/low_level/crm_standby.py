@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.low_level.attribute_store import AttributeLocation, find_node_id, get_stored_value

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from hasim.cib import Cib, CibError, Dialect, parse_xml
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.scheduler.decide import schedule
 from hasim.tools.crmsh.duration import parse_milliseconds

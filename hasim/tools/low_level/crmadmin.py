@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Element, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.scheduler.model import NodeKind
 from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.fencing.client import FencerClient
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase

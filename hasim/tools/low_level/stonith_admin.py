@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Element, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.fencing.client import FencerClient

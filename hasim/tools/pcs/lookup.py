@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 

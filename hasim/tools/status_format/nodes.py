@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from hasim.cib import INFINITY
 from hasim.cib.score import parse_score
 from hasim.pacemaker.scheduler.model import Node, NodeKind, Primitive, WorkingSet
-from hasim.pacemaker.scheduler.parameters import parameters
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.list_entry import ListEntry
 

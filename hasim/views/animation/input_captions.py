@@ -118,7 +118,7 @@ def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., 
 def _caption_change(change: changes.Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
     """Caption one configuration change. `names` maps node ids to names."""
     match change:
-        case changes.ValueChange():
+        case changes.AttributeChange():
             return _caption_option(change, names, make)
         case changes.ObjectCreation("constraints" | "resources", element) | changes.ObjectDeletion(
             "constraints" | "resources", element
@@ -151,21 +151,21 @@ def _caption_element(element: Element, make: Callable[..., Caption], *, new: boo
 
 
 def _caption_option(
-    change: changes.ValueChange, names: Mapping[str, str], make: Callable[..., Caption]
+    change: changes.AttributeChange, names: Mapping[str, str], make: Callable[..., Caption]
 ) -> Caption | None:
     """Caption a changed option, or return None if it is not worth mentioning."""
     is_true = (change.new or "").lower() in TRUE_VALUES
     if change.name in AUTOMATIC_PROPERTIES:
         return None
-    if change.kind is changes.ValueKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
+    if change.kind is changes.AttributeKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
         return make(f"node.{change.name}.{'on' if is_true else 'off'}", nodes=(names.get(change.owner, change.owner),))
     if change.name == "maintenance-mode":
         return make(f"maintenance.{'on' if is_true else 'off'}")
-    if change.kind is changes.ValueKind.META and change.name == "target-role":
+    if change.kind is changes.AttributeKind.META and change.name == "target-role":
         if change.new is None and change.old != "Stopped":
             return None  # the parent's value applies and has its own caption
         return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
-    if change.kind is changes.ValueKind.META and change.name == "is-managed":
+    if change.kind is changes.AttributeKind.META and change.name == "is-managed":
         return make("managed" if change.new is None or is_true else "unmanaged.now", resources=(change.owner,))
     prefix = "of." if change.owner and change.kind.section == "resources" else ""
     resources = (change.owner,) if prefix else ()

@@ -11,7 +11,7 @@ from hasim.lab.model import autosave
 from hasim.lab.panels import terminal
 from hasim.lab.panels.events import iter_event_rows
 from hasim.lab.panels.history import render_history
-from hasim.lab.widgets.command_list import find_last_equivalents
+from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import cases
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.widgets.command_list import find_last_equivalents
+from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from hasim.session import Session
 
 

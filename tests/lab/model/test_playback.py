@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model.playback import PlaybackLoop
+from hasim.lab.model.timer_loop import TimerLoop
 from hasim.session import Session
 
 
@@ -20,7 +20,7 @@ def board(start: Session) -> Board:
     return made
 
 
-async def ended(player: PlaybackLoop, most: int = 2000) -> None:
+async def ended(player: TimerLoop, most: int = 2000) -> None:
     for _ in range(most):
         if not player.playing:
             return

@@ -12,7 +12,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.model.shell_input import split_commands
 from hasim.lab.model.user_actions import create_power_action, create_run_action
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
-from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 from hasim.tools.equivalents.verbs import CRM, get_verb
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.pacemaker.scheduler.decide import schedule
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, primitive

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import parse_xml
-from hasim.pacemaker.scheduler.cluster import RequestedActionKind, WorkingSet
 from hasim.pacemaker.scheduler.history.sorting import find_active_range, merge_sort, sort_by_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
+from hasim.pacemaker.scheduler.working_set import RequestedActionKind, WorkingSet
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, placed, primitive
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from tests.support.scheduler_inputs import NOW
 
 MEMBER = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}

@@ -6,8 +6,8 @@ import pytest
 
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.operations import on_fail, operation_options
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import OnFail, Requires, Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, collective, nvset, primitive

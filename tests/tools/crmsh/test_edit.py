@@ -5,10 +5,10 @@ import pytest
 from hasim.cib import Cib, Dialect, Element, write_xml
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, rename
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.load import load
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.schema import CibSchema
 from hasim.tools.crmsh.validation import check_objects
 from tests.support import list_recordings

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from hasim.cib import Cib, Dialect, Element, parse_xml
-from hasim.cib.connection import PacemakerdStatus
+from hasim.cib.cluster_connection import PacemakerdStatus
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile, MemoryFiles

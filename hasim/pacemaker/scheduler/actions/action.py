@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.resource import Resource
 
 
-class Edge:
+class OrderingEdge:
     """An edge between two actions as one of them stores it: the other action, and the flags of the edge.
 
     Each of the two actions has a copy, because the one that comes second may drop or refine the flags.
@@ -56,8 +56,8 @@ class Action:
     required_runnable: int = 0
     """How many of its predecessors must be runnable (edges with MIN_RUNNABLE); 0 = the action does not count them."""
     runnable_count: int = 0
-    before: list[Edge] = field(default_factory=list)
-    after: list[Edge] = field(default_factory=list)
+    before: list[OrderingEdge] = field(default_factory=list)
+    after: list[OrderingEdge] = field(default_factory=list)
     successors: dict[int, int] = field(default_factory=dict)
     """The ids of the actions in `after`, each with the flags of all edges to it."""
 
@@ -93,13 +93,13 @@ def connect(first: Action | None, then: Action | None, flags: int) -> bool:
     if present & flags:
         return False
     first.successors[then.id] = present | flags
-    first.after.append(Edge(then, flags))
-    then.before.append(Edge(first, flags))
+    first.after.append(OrderingEdge(then, flags))
+    then.before.append(OrderingEdge(first, flags))
     return True
 
 
 @dataclass(slots=True, eq=False)
-class Relation:
+class PendingOrdering:
     """An ordering of one action, or all actions of a resource with one key, before those of another resource."""
 
     first_resource: Resource | None

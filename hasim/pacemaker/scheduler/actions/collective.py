@@ -18,10 +18,10 @@ from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, 
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
 
 
-def create_actions(plan: Plan, resource: Resource) -> None:
+def create_actions(plan: ActionPlan, resource: Resource) -> None:
     """Plan all actions of a resource and of its parts."""
     if isinstance(resource, Primitive):
         create_primitive_actions(plan, resource)
@@ -33,14 +33,14 @@ def create_actions(plan: Plan, resource: Resource) -> None:
         _create_bundle_actions(plan, resource)
 
 
-def get_pseudo_action(plan: Plan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
+def get_pseudo_action(plan: ActionPlan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
     """Return the pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
     action = plan.get(resource, task, None, optional=optional)
     action.flags |= PSEUDO | (RUNNABLE if runnable else 0)
     return action
 
 
-def _create_group_actions(plan: Plan, group: Group) -> None:
+def _create_group_actions(plan: ActionPlan, group: Group) -> None:
     for member in group.children:
         create_actions(plan, member)
     tasks = ["start", "running", "stop", "stopped"]
@@ -72,14 +72,14 @@ def _update_instance_state(resource: Resource, state: _InstanceState) -> None:
         state.restarting = state.restarting or (starting and stopping)
 
 
-def _create_clone_actions(plan: Plan, clone: Clone) -> None:
+def _create_clone_actions(plan: ActionPlan, clone: Clone) -> None:
     milestones = _create_instance_actions(plan, clone)
     notifications = create_notifications(plan, clone, *milestones)
     if clone.promotable:
         _create_promotable_actions(plan, clone, notifications)
 
 
-def _create_instance_actions(plan: Plan, clone: Resource) -> tuple[Action, Action, Action, Action]:
+def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action, Action, Action, Action]:
     """Plan the actions of the instances, and the pseudo-actions start, running, stop and stopped of the whole."""
     state = _InstanceState()
     for child in clone.instances:
@@ -98,7 +98,7 @@ def _create_instance_actions(plan: Plan, clone: Resource) -> tuple[Action, Actio
     return start, running, stop, stopped
 
 
-def _create_bundle_actions(plan: Plan, bundle: Bundle) -> None:
+def _create_bundle_actions(plan: ActionPlan, bundle: Bundle) -> None:
     for replica in bundle.replicas:
         for part in (replica.ip, replica.container, replica.connection):
             if part is not None:
@@ -113,7 +113,7 @@ def _create_bundle_actions(plan: Plan, bundle: Bundle) -> None:
             action.priority = INFINITY if task.endswith("ed") else 0
 
 
-def _create_promotable_actions(plan: Plan, clone: Clone, notifications: CloneNotifications | None) -> None:
+def _create_promotable_actions(plan: ActionPlan, clone: Clone, notifications: CloneNotifications | None) -> None:
     promoting = demoting = False
     for child in clone.children:
         create_actions(plan, child)

@@ -12,7 +12,7 @@ from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, 
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
 
 COMPLETES = {"running": "start", "stopped": "stop", "promoted": "promote", "demoted": "demote"}
@@ -35,14 +35,14 @@ def task_of_instance(action: Action) -> str:
     return task_of_member(instances[0], task) if instances else task
 
 
-def action_flags(plan: Plan, action: Action, node: Node | None) -> int:
+def action_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """The flags of an action; for a group, clone or bundle, those that follow from its parts on `node` (None: all)."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
     return collective_flags(plan, action, node)
 
 
-def collective_flags(plan: Plan, action: Action, node: Node | None) -> int:
+def collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """The flags that the parts of a group, clone or bundle give its action; some are also cleared in the action."""
     resource = action.resource
     if isinstance(resource, Group):
@@ -58,7 +58,7 @@ _INSIDE = frozenset({"notify", "notified", "promote", "promoted", "demote", "dem
 """Tasks of a bundle that concern the bundled resource rather than the containers."""
 
 
-def _bundle_flags(plan: Plan, action: Action, bundle: Bundle, node: Node | None) -> int:
+def _bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node | None) -> int:
     if bundle.inner is not None and action.task in _INSIDE:
         instances = bundle.inner.children
     else:
@@ -67,7 +67,7 @@ def _bundle_flags(plan: Plan, action: Action, bundle: Bundle, node: Node | None)
     return _flags_of(plan, action, instances, task, node)
 
 
-def _group_flags(plan: Plan, action: Action, group: Group, node: Node | None) -> int:
+def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
     flags = OPTIONAL | RUNNABLE | PSEUDO
     task = COMPLETES.get(action.task, action.task)
     for member in group.children:  # all are primitives
@@ -85,7 +85,7 @@ def _group_flags(plan: Plan, action: Action, group: Group, node: Node | None) ->
     return flags
 
 
-def _flags_of(plan: Plan, action: Action, instances: list[Resource], task: str, node: Node | None) -> int:
+def _flags_of(plan: ActionPlan, action: Action, instances: list[Resource], task: str, node: Node | None) -> int:
     flags = OPTIONAL | PSEUDO
     for instance in instances:
         instance_node = node if isinstance(instance, Primitive) else None
@@ -102,7 +102,7 @@ def _flags_of(plan: Plan, action: Action, instances: list[Resource], task: str, 
     return flags
 
 
-def flags_for_ordering(plan: Plan, action: Action, node: Node | None) -> int:
+def flags_for_ordering(plan: ActionPlan, action: Action, node: Node | None) -> int:
     """Return the flags of an action as an ordering with an action on `node` sees them."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags

@@ -25,9 +25,9 @@ from hasim.pacemaker.scheduler.resource import Clone, Primitive
 if TYPE_CHECKING:
     from hasim.cib.element import Element
     from hasim.cib.status import HistoryEntry
-    from hasim.pacemaker.scheduler.actions.plan import Plan
-    from hasim.pacemaker.scheduler.cluster import ResourceHistory, WorkingSet
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
+    from hasim.pacemaker.scheduler.working_set import ResourceHistory, WorkingSet
 
 _CHECKED = frozenset({"monitor", "start", "promote", "migrate_from"})
 _STARTED_BY = frozenset({"migrate_from", "promote"})
@@ -44,7 +44,7 @@ class DigestComparison(Enum):
     """A change that may be reloadable, or no digest to compare with."""
 
 
-def handle_changes(plan: Plan) -> None:
+def handle_changes(plan: ActionPlan) -> None:
     """Compare the histories of all nodes that are available or in maintenance with the configuration."""
     known = _by_recorded_name(plan.cluster)
     histories: dict[Node, list[ResourceHistory]] = {}
@@ -68,7 +68,7 @@ def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
     return by_name
 
 
-def _compare_history(plan: Plan, resource: Primitive, node: Node, history: ResourceHistory) -> None:
+def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history: ResourceHistory) -> None:
     if resource.removed:
         if not (isinstance(resource.top, Clone) and not resource.unique):
             clean_up(plan, resource, node, optional=False)
@@ -95,7 +95,7 @@ def _agent_changed(resource: Primitive, history: Element) -> bool:
     return resource.agent != (recorded.get("class", ""), recorded.get("provider", ""), recorded.get("type", ""))
 
 
-def _compare_operation(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
         _cancel(plan, resource, node, operation)
     elif operation.interval_ms > 0 or operation.operation in _CHECKED:
@@ -105,18 +105,18 @@ def _compare_operation(plan: Plan, resource: Primitive, node: Node, operation: H
             _check(plan, resource, node, operation)
 
 
-def _check(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     if _react_to_change(plan, resource, node, operation) and fail_count(resource, node).count:
         clear_failcount(plan, resource, node)
 
 
-def handle_deferred(plan: Plan) -> None:
-    """Compare the operations that could be compared only after the assignment of resources (`Plan.deferred`)."""
+def handle_deferred(plan: ActionPlan) -> None:
+    """Compare the operations that could be compared only after the assignment of resources (`ActionPlan.deferred`)."""
     for resource, node, operation in plan.deferred:
         _check(plan, resource, node, operation)
 
 
-def clean_up(plan: Plan, resource: Primitive, node: Node, *, optional: bool) -> None:
+def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: bool) -> None:
     """Plan the deletion of a resource's history on a node, after its stop there."""
     if resource.failed or node.unclean or not node.online:
         return
@@ -126,13 +126,13 @@ def clean_up(plan: Plan, resource: Primitive, node: Node, *, optional: bool) -> 
     plan.order_tasks(resource, "delete", resource, "start", flags)
 
 
-def _cancel(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
     cancel.meta["call_id"] = str(operation.call_id)
     plan.order(resource, operation_key(resource.id, "stop"), resource, cancel, ORDERED)
 
 
-def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+def _react_to_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Respond to a change in the definition of a recorded operation; return whether there was one."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
@@ -150,7 +150,7 @@ def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: His
 
 
 def _apply_change(
-    plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry, change: DigestComparison
+    plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry, change: DigestComparison
 ) -> None:
     task, interval = operation.operation, operation.interval_ms
     fence_device = resource.is_fence_device and plan.cluster.unfencing_used
@@ -208,14 +208,14 @@ def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEnt
     return parameter_digest(values, without=hidden) == secure
 
 
-def _force_restart(plan: Plan, resource: Primitive, task: str, interval: int) -> None:
+def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: int) -> None:
     if task in _STARTED_BY or (task == "monitor" and not interval):
         task = "start"
     action = plan.get(resource, task, None, optional=False, interval=interval)
     set_reason(action, DEFINITION_CHANGE, overwrite=True)
 
 
-def reload(plan: Plan, resource: Primitive, node: Node) -> None:
+def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
     """Plan a reload, by which the agent adopts changed parameters without a restart."""
     if not resource.managed or resource.failed:
         return
@@ -229,7 +229,7 @@ def reload(plan: Plan, resource: Primitive, node: Node) -> None:
         plan.order(None, action, resource, operation_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
 
 
-def clear_removed_failcounts(plan: Plan) -> None:
+def clear_removed_failcounts(plan: ActionPlan) -> None:
     """Clear the fail counts of removed resources."""
     for resource in plan.cluster.resources:
         if not resource.removed or not isinstance(resource, Primitive):

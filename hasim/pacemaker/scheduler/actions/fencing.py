@@ -29,12 +29,12 @@ from hasim.pacemaker.scheduler.unclean_nodes import can_fence
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
-def fence_and_shut_down(plan: Plan) -> None:
+def fence_and_shut_down(plan: ActionPlan) -> None:
     """Plan the fencing of unclean nodes and the shutdown of nodes that requested it, that of the DC last."""
     cluster = plan.cluster
     any_managed = any(leaf.managed for leaf in cluster.leaves())
@@ -67,7 +67,7 @@ def fence_and_shut_down(plan: Plan) -> None:
         _order_dc_last(plan, dc_down, fences, shutdowns, dc_fenced=dc_fenced)
 
 
-def _fence_guest(plan: Plan, node: Node) -> None:
+def _fence_guest(plan: ActionPlan, node: Node) -> None:
     """Plan the fencing of a guest node: a pseudo-action after the stop of its launcher, which does the work."""
     connection, launcher = node.connection, node.launcher
     stop = plan.newest(launcher, "stop") if launcher is not None else None
@@ -87,7 +87,7 @@ def _fence_guest(plan: Plan, node: Node) -> None:
 
 
 def _order_dc_last(
-    plan: Plan, dc_down: Action, fences: list[Action], shutdowns: list[Action], *, dc_fenced: bool
+    plan: ActionPlan, dc_down: Action, fences: list[Action], shutdowns: list[Action], *, dc_fenced: bool
 ) -> None:
     if not dc_fenced:
         for shutdown in reversed(shutdowns):
@@ -97,7 +97,7 @@ def _order_dc_last(
         connect(fence, dc_down, ORDERED)
 
 
-def _shutdown(plan: Plan, node: Node) -> Action:
+def _shutdown(plan: ActionPlan, node: Node) -> Action:
     """Return the shutdown of a node, after all stops there."""
     action = plan.get(None, "do_shutdown", node, optional=False, key=f"do_shutdown-{node.name}")
     action.meta["op_no_wait"] = "true"
@@ -112,7 +112,7 @@ def _shutdown(plan: Plan, node: Node) -> Action:
     return action
 
 
-def _order_around_fencing(plan: Plan, node: Node, fence: Action) -> None:
+def _order_around_fencing(plan: ActionPlan, node: Node, fence: Action) -> None:
     for leaf in plan.cluster.leaves():
         if leaf.managed:
             _order_starts(leaf, node, fence)
@@ -128,7 +128,7 @@ def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
                 connect(fence, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
-def _order_ends(plan: Plan, leaf: Primitive, node: Node, fence: Action) -> None:
+def _order_ends(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
     """Make pseudo-actions of the stops and demotes on a fenced node, because the fencing implies them."""
     implicit = leaf.needs_fencing or node.is_guest
     top = leaf.top

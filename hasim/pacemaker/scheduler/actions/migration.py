@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.scheduler.actions.action import Relation, operation_key
+from hasim.pacemaker.scheduler.actions.action import PendingOrdering, operation_key
 from hasim.pacemaker.scheduler.actions.flags import (
     FIRST_ELSE_THEN,
     IF_FIRST_UNMIGRATABLE,
@@ -19,12 +19,12 @@ from hasim.pacemaker.scheduler.actions.flags import (
 )
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Primitive, Resource
 
 
-def can_migrate(plan: Plan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
+def can_migrate(plan: ActionPlan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
     """Return whether a resource that moves can be migrated live."""
     if current is None or target is None or current.unclean or target.unclean:
         return False
@@ -32,7 +32,7 @@ def can_migrate(plan: Plan, resource: Primitive, current: Node | None, target: N
     return resource.allow_migrate and resource.managed and not resource.failed and not starting
 
 
-def create_migration(plan: Plan, resource: Primitive, current: Node, target: Node) -> None:
+def create_migration(plan: ActionPlan, resource: Primitive, current: Node, target: Node) -> None:
     """Turn the stop and start of a moving resource into a live migration."""
     start = plan.get(resource, "start", target, optional=True)
     stop = plan.get(resource, "stop", current, optional=True)
@@ -59,7 +59,7 @@ def create_migration(plan: Plan, resource: Primitive, current: Node, target: Nod
     plan.order_tasks(resource, "migrate_from", resource, "start", ORDERED | UNMIGRATABLE_THEN_BLOCKS | FIRST_ELSE_THEN)
 
 
-def add_migration_orderings(plan: Plan, relation: Relation, first: Resource, then: Resource) -> None:
+def add_migration_orderings(plan: ActionPlan, relation: PendingOrdering, first: Resource, then: Resource) -> None:
     """Add the relations that correspond to `relation` if its resources are migrated rather than stopped and started."""
     if first.contains(then) or then.contains(first):
         return
@@ -74,7 +74,7 @@ def add_migration_orderings(plan: Plan, relation: Relation, first: Resource, the
         _before_migration(plan, first, "demote", then, ORDERED)
 
 
-def _task(key: str, resource: Resource, relation: Relation, *, then: bool = False) -> str:
+def _task(key: str, resource: Resource, relation: PendingOrdering, *, then: bool = False) -> str:
     action = relation.then_action if then else relation.first_action
     if action is not None:
         return action.task
@@ -84,7 +84,7 @@ def _task(key: str, resource: Resource, relation: Relation, *, then: bool = Fals
     return ""
 
 
-def _order_migration_starts(plan: Plan, first: Resource, then: Resource) -> None:
+def _order_migration_starts(plan: ActionPlan, first: Resource, then: Resource) -> None:
     if first.allow_migrate and then.allow_migrate:
         plan.order_tasks(first, "migrate_from", then, "migrate_to", ORDERED)
     if then.allow_migrate:
@@ -95,7 +95,7 @@ def _unless_migrated(first: Resource) -> int:
     return ORDERED | (IF_FIRST_UNMIGRATABLE if first.allow_migrate else 0)
 
 
-def _before_migration(plan: Plan, first: Resource, task: str, then: Resource, flags: int) -> None:
+def _before_migration(plan: ActionPlan, first: Resource, task: str, then: Resource, flags: int) -> None:
     plan.order_tasks(first, task, then, "migrate_to", flags)
     if then.partial_target is not None:
         plan.order_tasks(first, task, then, "migrate_from", flags)

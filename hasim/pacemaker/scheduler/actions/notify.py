@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
 
@@ -41,7 +41,7 @@ class CloneNotifications:
 
     by_task: dict[str, NotifyActions] = field(default_factory=dict)
 
-    def add(self, plan: Plan, clone: Resource, task: str, action: Action, complete: Action) -> None:
+    def add(self, plan: ActionPlan, clone: Resource, task: str, action: Action, complete: Action) -> None:
         """Create the announcement for a task of the clone."""
         self.by_task[task] = create_notify_actions(plan, clone, task, action, complete)
 
@@ -56,7 +56,7 @@ class CloneNotifications:
 
 
 def create_notifications(
-    plan: Plan, clone: Clone, start: Action, running: Action, stop: Action, stopped: Action
+    plan: ActionPlan, clone: Clone, start: Action, running: Action, stop: Action, stopped: Action
 ) -> CloneNotifications | None:
     """Create the announcements for starts and stops if the clone has notifications enabled; else None."""
     if not clone.notify:
@@ -70,7 +70,7 @@ def create_notifications(
 
 
 def create_notify_actions(
-    plan: Plan, resource: Resource, task: str, action: Action | None, complete: Action
+    plan: ActionPlan, resource: Resource, task: str, action: Action | None, complete: Action
 ) -> NotifyActions:
     """Create the pseudo-actions for the notifications before `action` (if given) and after `complete`."""
     pre = pre_done = None
@@ -96,7 +96,9 @@ def create_notify_actions(
     return NotifyActions(task, pre or post, pre_done or post_done, post, post_done)
 
 
-def _create_pseudo_action(plan: Plan, resource: Resource, kind: str, task: str, about: str, like: Action) -> Action:
+def _create_pseudo_action(
+    plan: ActionPlan, resource: Resource, kind: str, task: str, about: str, like: Action
+) -> Action:
     key = notify_key(resource.id, kind, about)
     action = plan.get(resource, task, None, optional=like.optional, key=key)
     action.flags |= PSEUDO
@@ -138,7 +140,7 @@ _SPELLINGS = (
 )
 
 
-def send_notifications(plan: Plan, clone: Clone) -> None:
+def send_notifications(plan: ActionPlan, clone: Clone) -> None:
     """Plan the notifications that the instances of a clone get in this transition."""
     for action in list(clone.actions):
         collective_flags(plan, action, None)
@@ -151,7 +153,7 @@ def send_notifications(plan: Plan, clone: Clone) -> None:
             _send(plan, clone, announcement)
 
 
-def notify_fencing(plan: Plan, stop: Action, fencing: Action) -> None:
+def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
     """Plan the notifications that an instance was stopped by fencing."""
     instance = stop.resource
     assert instance is not None
@@ -162,7 +164,7 @@ def notify_fencing(plan: Plan, stop: Action, fencing: Action) -> None:
         _notify_instances(plan, leaf, announcement, census, keys)
 
 
-def _send(plan: Plan, clone: Resource, announcement: NotifyActions) -> None:
+def _send(plan: ActionPlan, clone: Resource, announcement: NotifyActions) -> None:
     census = _collect_notify_data(clone)
     keys = _keys(plan, clone, census)
     if census.lists[announcement.task]:
@@ -208,7 +210,7 @@ def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
     return " ".join(resources) or " ", " ".join(nodes) or " "
 
 
-def _keys(plan: Plan, collective: Resource, census: _NotifyData) -> dict[str, str]:
+def _keys(plan: ActionPlan, collective: Resource, census: _NotifyData) -> dict[str, str]:
     keys: dict[str, str] = {}
     for name, spellings in _SPELLINGS:
         resources, nodes = _pair(census.lists[name])
@@ -225,7 +227,7 @@ def _keys(plan: Plan, collective: Resource, census: _NotifyData) -> dict[str, st
 
 
 def _notify_instances(
-    plan: Plan, leaf: Primitive, announcement: NotifyActions, census: _NotifyData, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, census: _NotifyData, keys: dict[str, str]
 ) -> None:
     for action in leaf.actions:
         if action.required and action.node is not None and action.task in _TASKS:
@@ -245,14 +247,14 @@ def _notify_instances(
         _notify(plan, leaf, leaf.assigned, announcement, "post", keys)
 
 
-def _can_be_notified(plan: Plan, node: Node) -> bool:
+def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
     """Return whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
     start = plan.newest(node.connection, "start") if node.connection is not None else None
     return start is None or start.runnable
 
 
 def _notify_stop_or_demote(
-    plan: Plan, leaf: Primitive, announcement: NotifyActions, node: Node, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, node: Node, keys: dict[str, str]
 ) -> None:
     stop = plan.newest(leaf, "stop")
     if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
@@ -264,7 +266,7 @@ def _notify_stop_or_demote(
 
 
 def _notify(
-    plan: Plan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
 ) -> None:
     """Notify one instance. After a task, its recurring operations wait until all instances have been notified."""
     parent, done = (

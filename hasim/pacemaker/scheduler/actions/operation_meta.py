@@ -11,8 +11,8 @@ from hasim.cib.dates import parse_date
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.values import parse_boolean
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:

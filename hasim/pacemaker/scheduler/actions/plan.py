@@ -1,6 +1,6 @@
 """The plan of one decision: its actions, and whether they can be run.
 
-All actions are created by `Plan.get`. If the action exists already, `get` updates it: it may become required, get the
+All actions are created by `ActionPlan.get`, which updates an existing action: it may become required, get the
 node that it lacked, and become runnable or not.
 
 Corresponds to `custom_action` in Pacemaker.
@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.scheduler.actions.action import Action, Relation, operation_key
+from hasim.pacemaker.scheduler.actions.action import Action, PendingOrdering, operation_key
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.pacemaker.scheduler.actions.migration import add_migration_orderings
 from hasim.pacemaker.scheduler.history.parameter_changes import device_digests
@@ -25,16 +25,16 @@ from hasim.pacemaker.scheduler.unclean_nodes import can_fence, is_unstarted_gues
 if TYPE_CHECKING:
     from hasim.cib.status import HistoryEntry
     from hasim.pacemaker.scheduler.actions.notify import CloneNotifications
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 @dataclass(slots=True, eq=False)
-class Plan:
+class ActionPlan:
     """All actions and relations, in the order of their creation."""
 
     cluster: WorkingSet
     actions: list[Action] = field(default_factory=list)
-    relations: list[Relation] = field(default_factory=list)
+    relations: list[PendingOrdering] = field(default_factory=list)
     reloading: set[Resource] = field(default_factory=set)
     """Resources that are to be reloaded rather than restarted."""
     restarting: set[Resource] = field(default_factory=set)
@@ -228,7 +228,7 @@ class Plan:
             first_action, first_key = first_key, ""
         if isinstance(then_key, Action):
             then_action, then_key = then_key, ""
-        relation = Relation(first, first_key, first_action, then, then_key, then_action, flags)
+        relation = PendingOrdering(first, first_key, first_action, then, then_key, then_action, flags)
         self.relations.append(relation)
         if first is not None and then is not None and first is not then:
             if first.allow_migrate or then.allow_migrate:

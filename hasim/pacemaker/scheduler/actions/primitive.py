@@ -29,7 +29,7 @@ from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.roles import MultipleActive, Requires, Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Primitive
 
@@ -68,7 +68,7 @@ class _RequiredActions:
     migrate: bool = False
 
 
-def create_primitive_actions(plan: Plan, resource: Primitive) -> None:
+def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
     """Plan all actions of a primitive."""
     if resource.next_role is Role.UNKNOWN:
         resource.next_role = Role.STOPPED if resource.assigned is None else Role.STARTED
@@ -97,7 +97,7 @@ def create_primitive_actions(plan: Plan, resource: Primitive) -> None:
 
 
 def _handle_multiple_active(
-    plan: Plan, resource: Primitive, need: _RequiredActions, current: Node | None, active: int, clean: int
+    plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None, active: int, clean: int
 ) -> None:
     """Continue or drop a half-done migration, and respond to a resource that is active on several nodes."""
     partial = resource.partial_source is not None or resource.partial_target is not None
@@ -119,7 +119,7 @@ def _handle_multiple_active(
         plan.stop_unexpected.add(resource)
 
 
-def _need_of_staying(plan: Plan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
+def _need_of_staying(plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
     if resource.failed:
         if resource.stop_if_failed:
             need.stop = True
@@ -133,7 +133,7 @@ def _need_of_staying(plan: Plan, resource: Primitive, need: _RequiredActions, cu
             need.stop = True
 
 
-def _restart(plan: Plan, resource: Primitive, current: Node | None, need: _RequiredActions) -> None:
+def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: _RequiredActions) -> None:
     """Plan the stop of a resource and its return to the current role; both are optional unless `need` requires them."""
     plan.restarting.add(resource)
     role = resource.role
@@ -150,7 +150,9 @@ def _restart(plan: Plan, resource: Primitive, current: Node | None, need: _Requi
     plan.restarting.discard(resource)
 
 
-def _walk(plan: Plan, resource: Primitive, role: Role, wanted: Role, node: Node | None, *, optional: bool) -> None:
+def _walk(
+    plan: ActionPlan, resource: Primitive, role: Role, wanted: Role, node: Node | None, *, optional: bool
+) -> None:
     while role is not wanted:
         following = _step(role, wanted)
         if not _act(plan, resource, role, following, node, optional=optional):
@@ -162,7 +164,9 @@ def _step(role: Role, wanted: Role) -> Role:
     return _NEXT_STEP[role].get(wanted, wanted) if role in _NEXT_STEP else Role.STOPPED
 
 
-def _act(plan: Plan, resource: Primitive, role: Role, following: Role, node: Node | None, *, optional: bool) -> bool:
+def _act(
+    plan: ActionPlan, resource: Primitive, role: Role, following: Role, node: Node | None, *, optional: bool
+) -> bool:
     """Create the action for one step between roles; False if there is none."""
     if role is Role.PROMOTED:
         _demote(plan, resource, optional=optional)
@@ -177,7 +181,7 @@ def _act(plan: Plan, resource: Primitive, role: Role, following: Role, node: Nod
     return True
 
 
-def _is_expected(plan: Plan, resource: Primitive, node: Node | None) -> bool:
+def _is_expected(plan: ActionPlan, resource: Primitive, node: Node | None) -> bool:
     """Return whether a resource that is active on several nodes is to stay active on this one without a restart."""
     return (
         resource in plan.stop_unexpected
@@ -187,7 +191,7 @@ def _is_expected(plan: Plan, resource: Primitive, node: Node | None) -> bool:
     )
 
 
-def _stop(plan: Plan, resource: Primitive, *, optional: bool) -> None:
+def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
     for node in resource.active_on:
         if _is_expected(plan, resource, node):
             continue
@@ -207,7 +211,7 @@ def _stop(plan: Plan, resource: Primitive, *, optional: bool) -> None:
             connect(stop, unfence, THEN_IMPLIES_FIRST)
 
 
-def _start(plan: Plan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
+def _start(plan: ActionPlan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
     start = plan.get(resource, "start", node, optional=True)
     order_unfencing(plan, resource, node, start, FIRST_IMPLIES_THEN)
     if start.runnable and not optional:
@@ -216,7 +220,7 @@ def _start(plan: Plan, resource: Primitive, node: Node | None, *, optional: bool
         start.flags |= PSEUDO
 
 
-def _promote(plan: Plan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
+def _promote(plan: ActionPlan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
     starts = plan.find_exact(resource, f"{resource.id}_start_0", node)
     if all(start.runnable for start in starts):
         promote = plan.get(resource, "promote", node, optional=optional)
@@ -227,7 +231,7 @@ def _promote(plan: Plan, resource: Primitive, node: Node | None, *, optional: bo
         promote.flags &= ~RUNNABLE
 
 
-def _demote(plan: Plan, resource: Primitive, *, optional: bool) -> None:
+def _demote(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
     for node in resource.active_on:
         if not _is_expected(plan, resource, node):
             plan.get(resource, "demote", node, optional=optional)

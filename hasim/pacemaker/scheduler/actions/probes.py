@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.action import operation_key
-from hasim.pacemaker.scheduler.actions.connection import is_failed_remote
 from hasim.pacemaker.scheduler.actions.flags import (
     IF_ON_SAME_NODE,
     NESTED_REMOTE_PROBE,
@@ -16,19 +15,20 @@ from hasim.pacemaker.scheduler.actions.flags import (
     ORDERED,
     UNRUNNABLE_FIRST_BLOCKS,
 )
+from hasim.pacemaker.scheduler.actions.remote_connection import is_failed_remote
 from hasim.pacemaker.scheduler.actions.unfencing import order_unfencing
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.remote import guest_of
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import Discovery
+from hasim.pacemaker.scheduler.scores import ResourceDiscovery
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
 
 
-def create_probes(plan: Plan) -> None:
+def create_probes(plan: ActionPlan) -> None:
     """Plan the necessary probes of all resources on all nodes that can be probed."""
     if not plan.cluster.options.enable_startup_probes:
         return
@@ -41,7 +41,7 @@ def create_probes(plan: Plan) -> None:
             _probe(plan, resource, node)
 
 
-def _probe(plan: Plan, resource: Resource, node: Node) -> bool:
+def _probe(plan: ActionPlan, resource: Resource, node: Node) -> bool:
     """Plan the probes that a resource needs on a node; return whether there are any."""
     if isinstance(resource, Clone):
         return _probe_clone(plan, resource, node)
@@ -55,7 +55,7 @@ def _probe(plan: Plan, resource: Resource, node: Node) -> bool:
     return _probe_primitive(plan, resource, node)
 
 
-def _probe_replica(plan: Plan, replica: Replica, node: Node) -> bool:
+def _probe_replica(plan: ActionPlan, replica: Replica, node: Node) -> bool:
     container, child = replica.container, replica.child
     made = replica.ip is not None and _probe(plan, replica.ip, node)
     if child is not None and node is replica.node:
@@ -77,7 +77,7 @@ def _probe_replica(plan: Plan, replica: Replica, node: Node) -> bool:
     return made
 
 
-def _discovery(resource: Resource, node: Node) -> Discovery:
+def _discovery(resource: Resource, node: Node) -> ResourceDiscovery:
     entry = resource.scores.get(node)
     return entry.discovery if entry is not None else node.master.discovery
 
@@ -94,12 +94,12 @@ def _is_probed(resource: Primitive, node: Node) -> bool:
         return True
     if resource.exclusive_discovery or resource.top.exclusive_discovery:
         entry = resource.scores.get(node)
-        if entry is None or entry.discovery is not Discovery.EXCLUSIVE:
+        if entry is None or entry.discovery is not ResourceDiscovery.EXCLUSIVE:
             return True
-    return _discovery(resource, node) is Discovery.NEVER
+    return _discovery(resource, node) is ResourceDiscovery.NEVER
 
 
-def _guest_is_down(plan: Plan, resource: Primitive, node: Node) -> bool:
+def _guest_is_down(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     """Whether nothing can be active on a guest node, because it is down or will be; starts are ordered after that."""
     launcher = node.launcher
     assert launcher is not None
@@ -116,7 +116,7 @@ def _guest_is_down(plan: Plan, resource: Primitive, node: Node) -> bool:
     return False
 
 
-def _probe_primitive(plan: Plan, resource: Primitive, node: Node) -> bool:
+def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     if _is_probed(resource, node) or (node.is_guest and _guest_is_down(plan, resource, node)):
         return False
     probe = plan.get(resource, "monitor", node, optional=False)
@@ -135,10 +135,10 @@ def _probe_primitive(plan: Plan, resource: Primitive, node: Node) -> bool:
     return True
 
 
-def _probe_clone(plan: Plan, clone: Clone, node: Node) -> bool:
+def _probe_clone(plan: ActionPlan, clone: Clone, node: Node) -> bool:
     if clone.exclusive_discovery:
         entry = clone.scores.get(node)
-        if entry is None or entry.discovery is not Discovery.EXCLUSIVE:
+        if entry is None or entry.discovery is not ResourceDiscovery.EXCLUSIVE:
             clone.scores.pop(node, None)
             return False
     clone.children.sort(key=lambda child: child.instance or 0)

@@ -23,7 +23,7 @@ from hasim.pacemaker.scheduler.roles import Role
 if TYPE_CHECKING:
     from hasim.cib.element import Element
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Primitive
 
@@ -63,7 +63,7 @@ def _is_enabled(op: Element) -> bool:
     return value is None or is_true(value)
 
 
-def create_recurring(plan: Plan, resource: Primitive) -> None:
+def create_recurring(plan: ActionPlan, resource: Primitive) -> None:
     """Plan the recurring operations of a primitive."""
     if resource.blocked or resource.maintenance:
         return
@@ -86,7 +86,9 @@ def _fits_role(resource: Primitive, operation: RecurringOperation) -> bool:
     return operation.role is resource.next_role
 
 
-def _recurring_where_active(plan: Plan, resource: Primitive, operation: RecurringOperation, start: Action) -> None:
+def _recurring_where_active(
+    plan: ActionPlan, resource: Primitive, operation: RecurringOperation, start: Action
+) -> None:
     node = resource.assigned
     existing = plan.find_exact(resource, operation.key, node)
     is_optional = start.optional and bool(existing) and not any(action.flags & RESCHEDULE for action in existing)
@@ -112,7 +114,7 @@ def _recurring_where_active(plan: Plan, resource: Primitive, operation: Recurrin
 
 
 def cancel_action(
-    plan: Plan, resource: Primitive, task: str, interval: int, node: Node, *, optional: bool = False
+    plan: ActionPlan, resource: Primitive, task: str, interval: int, node: Node, *, optional: bool = False
 ) -> Action:
     """The action that cancels a recurring operation on a node; an action planned to run it is changed into that."""
     key = operation_key(resource.id, task, interval)
@@ -123,7 +125,7 @@ def cancel_action(
     return cancel
 
 
-def _cancel_for_role(plan: Plan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
+def _cancel_for_role(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
     cancel = cancel_action(plan, resource, operation.name, operation.interval, node)
     role, wanted = resource.role, resource.next_role
     then = ""
@@ -137,7 +139,7 @@ def _cancel_for_role(plan: Plan, resource: Primitive, operation: RecurringOperat
         plan.order(resource, cancel, resource, operation_key(resource.id, then), UNRUNNABLE_FIRST_BLOCKS)
 
 
-def _recurring_where_inactive(plan: Plan, resource: Primitive, operation: RecurringOperation) -> None:
+def _recurring_where_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation) -> None:
     for node in plan.cluster.nodes:
         if node is resource.assigned:
             _cancel_inactive(plan, resource, operation, node)
@@ -145,7 +147,7 @@ def _recurring_where_inactive(plan: Plan, resource: Primitive, operation: Recurr
             _monitor_inactive(plan, resource, operation, node)
 
 
-def _cancel_inactive(plan: Plan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
+def _cancel_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
     if not plan.find_exact(resource, operation.key, node):
         return
     cancel = cancel_action(plan, resource, operation.name, operation.interval, node)
@@ -153,7 +155,7 @@ def _cancel_inactive(plan: Plan, resource: Primitive, operation: RecurringOperat
         plan.order(resource, cancel, resource, operation_key(resource.id, "start"), UNRUNNABLE_FIRST_BLOCKS)
 
 
-def _monitor_inactive(plan: Plan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
+def _monitor_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
     is_optional = bool(plan.find_exact(resource, operation.key, node))
     action = plan.get(resource, operation.name, node, optional=is_optional, interval=operation.interval)
     action.meta["op_target_rc"] = "7"

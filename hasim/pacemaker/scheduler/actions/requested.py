@@ -10,25 +10,25 @@ from typing import TYPE_CHECKING
 from hasim.pacemaker.scheduler.actions.action import connect
 from hasim.pacemaker.scheduler.actions.fencing import delay_for, priority_fencing_delay
 from hasim.pacemaker.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
-from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.working_set import RequestedAction, RequestedActionKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Resource
 
 
-def create_requested_actions(plan: Plan, requests: Iterable[RequestedAction]) -> None:
+def create_requested_actions(plan: ActionPlan, requests: Iterable[RequestedAction]) -> None:
     """Create the requested actions, in the order of the requests."""
     for request in requests:
         _make(plan, request)
 
 
-def _make(plan: Plan, request: RequestedAction) -> None:
+def _make(plan: ActionPlan, request: RequestedAction) -> None:
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # only of a fencing
@@ -52,7 +52,7 @@ def _make(plan: Plan, request: RequestedAction) -> None:
         plan.get(resource, "lrm_delete", node, optional=False)
 
 
-def _clear_after_fencing(plan: Plan, resource: Resource, cleared: Action) -> None:
+def _clear_after_fencing(plan: ActionPlan, resource: Resource, cleared: Action) -> None:
     """Order the clearing of a connection's fail count after the fencing of its node, if it has a reconnect_interval."""
     if not isinstance(resource, Primitive) or not resource.reconnect_interval:
         return
@@ -61,7 +61,7 @@ def _clear_after_fencing(plan: Plan, resource: Resource, cleared: Action) -> Non
         connect(plan.fence_action(remote, optional=True), cleared, FIRST_IMPLIES_THEN)
 
 
-def clear_failcount(plan: Plan, resource: Resource, node: Node) -> Action:
+def clear_failcount(plan: ActionPlan, resource: Resource, node: Node) -> Action:
     """Plan the clearing of a resource's fail count on a node."""
     action = plan.get(resource, "clear_failcount", node, optional=False)
     action.meta["op_no_wait"] = "true"

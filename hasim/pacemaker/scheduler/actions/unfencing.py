@@ -13,17 +13,17 @@ from hasim.pacemaker.scheduler.roles import Requires
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
     from hasim.pacemaker.scheduler.resource import Primitive
 
 
-def unfence_action(plan: Plan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
+def unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
     """Return the action that unfences a node."""
     return plan.fence_action(node, optional=optional, reason=reason, operation="on")
 
 
-def order_unfencing(plan: Plan, resource: Primitive, node: Node | None, action: Action, flags: int) -> None:
+def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, action: Action, flags: int) -> None:
     """Order an action of a resource after the unfencing of its node, if the resource requires unfencing."""
     if node is None:
         return
@@ -36,7 +36,7 @@ def order_unfencing(plan: Plan, resource: Primitive, node: Node | None, action: 
         trigger_unfencing(plan, node, Reason(ReasonKind.REQUIRED_BY, resource.id, action.task))
 
 
-def trigger_unfencing(plan: Plan, node: Node, reason: Reason) -> None:
+def trigger_unfencing(plan: ActionPlan, node: Node, reason: Reason) -> None:
     """Plan the unfencing of a node, unless it is offline, unclean or shutting down."""
     if node.online and not node.unclean and not node.shutting_down:
         unfence_action(plan, node, optional=False, reason=reason)

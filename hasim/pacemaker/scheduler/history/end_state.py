@@ -5,8 +5,7 @@ Corresponds to `process_rsc_state` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind
+from hasim.pacemaker.scheduler.ban_scores import ban
 from hasim.pacemaker.scheduler.history.evaluation import HistoryState
 from hasim.pacemaker.scheduler.history.running import add_running
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
@@ -14,6 +13,7 @@ from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unclean_nodes import request_fencing, request_stop
+from hasim.pacemaker.scheduler.working_set import RequestedAction, RequestedActionKind
 
 
 def finalize_state(reading: HistoryState) -> None:

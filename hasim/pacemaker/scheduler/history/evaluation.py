@@ -11,24 +11,17 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from hasim.cib.status import HistoryEntry
-from hasim.pacemaker.scheduler.banning import ban, ban_everywhere, reset_to_banned
-from hasim.pacemaker.scheduler.cluster import (
-    FailedOperation,
-    RequestedAction,
-    RequestedActionKind,
-    ResourceHistory,
-    WorkingSet,
-)
+from hasim.pacemaker.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.history.migrations import after_failed_migration, after_migrate_to
-from hasim.pacemaker.scheduler.history.outcome import (
+from hasim.pacemaker.scheduler.history.parameter_changes import definition_changed
+from hasim.pacemaker.scheduler.history.result_codes import (
     RECORDED_TASKS,
     ExecutionStatus,
     ExitStatus,
     RecordedResult,
     read_result,
 )
-from hasim.pacemaker.scheduler.history.parameter_changes import definition_changed
 from hasim.pacemaker.scheduler.history.sorting import find_active_range
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.operations import on_fail, role_after_failure
@@ -37,6 +30,13 @@ from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unclean_nodes import can_fence, request_stop
+from hasim.pacemaker.scheduler.working_set import (
+    FailedOperation,
+    RequestedAction,
+    RequestedActionKind,
+    ResourceHistory,
+    WorkingSet,
+)
 
 _KNOWN_STATUSES = frozenset(
     {ExecutionStatus.PENDING, ExecutionStatus.DONE, *range(ExecutionStatus.TIMEOUT, ExecutionStatus.NO_SECRETS + 1)}

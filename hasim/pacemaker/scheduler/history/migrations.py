@@ -8,12 +8,12 @@ Corresponds to `unpack_migrate_to_success` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.status import HistoryEntry
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.history.running import add_running
 from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _MOVING = frozenset({"start", "stop", "migrate_to", "migrate_from"})
 _UNKNOWN_RC = 193

@@ -14,12 +14,12 @@ from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.node import Node
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 DEFAULT_TIMEOUT = 20_000
 """Milliseconds."""

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.cib.values import parse_integer
-from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, WorkingSet
+from hasim.pacemaker.scheduler.ban_scores import ban
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Group, Primitive, Resource
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
+from hasim.pacemaker.scheduler.working_set import RequestedAction, RequestedActionKind, WorkingSet
 
 
 def lock_time(history: Element) -> int:

@@ -8,15 +8,14 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.status import HistoryEntry
 from hasim.cib.values import parse_integer
-from hasim.pacemaker.scheduler.banning import ban_everywhere
-from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
+from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.history.end_state import finalize_state
 from hasim.pacemaker.scheduler.history.evaluation import HistoryState, read_operation
-from hasim.pacemaker.scheduler.history.outcome import UNREADABLE
+from hasim.pacemaker.scheduler.history.result_codes import UNREADABLE
 from hasim.pacemaker.scheduler.history.shutdown_lock import lock_time, read_lock
 from hasim.pacemaker.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
 from hasim.pacemaker.scheduler.node import Node
@@ -27,6 +26,7 @@ from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unclean_nodes import request_stop
 from hasim.pacemaker.scheduler.unpack.remote_state import finalize_remote_nodes, is_readable, read_remote_state
 from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
+from hasim.pacemaker.scheduler.working_set import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
 
 
 def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:

@@ -7,7 +7,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.scheduler.actions.action import Action, Edge, Relation, connect, operation_key, split_key
+from hasim.pacemaker.scheduler.actions.action import (
+    Action,
+    OrderingEdge,
+    PendingOrdering,
+    connect,
+    operation_key,
+    split_key,
+)
 from hasim.pacemaker.scheduler.actions.flags import (
     ABORTS_MIGRATION,
     FIRST_IMPLIES_THEN,
@@ -29,10 +36,10 @@ from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resourc
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
 
 
-def apply_orderings(plan: Plan) -> None:
+def apply_orderings(plan: ActionPlan) -> None:
     """Create the edges for all relations, and update the actions along them until nothing changes."""
     for relation in list(plan.relations):
         _apply(plan, relation)
@@ -45,7 +52,7 @@ def apply_orderings(plan: Plan) -> None:
     _drop_illegal(plan)
 
 
-def _apply(plan: Plan, relation: Relation) -> None:
+def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
     if relation.first_resource is not None:
         for first in _firsts(plan, relation):
             if relation.then_resource is None:
@@ -58,7 +65,7 @@ def _apply(plan: Plan, relation: Relation) -> None:
         connect(relation.first_action, relation.then_action, relation.flags)
 
 
-def _actions(plan: Plan, resource: Resource, key: str) -> list[Action]:
+def _actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
     actions = plan.find(resource, key)
     if actions or key.startswith(f"{resource.id}_"):
         return actions
@@ -66,7 +73,7 @@ def _actions(plan: Plan, resource: Resource, key: str) -> list[Action]:
     return plan.find(resource, operation_key(resource.id, task, interval))
 
 
-def _firsts(plan: Plan, relation: Relation) -> list[Action]:
+def _firsts(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
     """The actions that come first in a relation. A missing one may be created, as an optional action without a node."""
     resource = relation.first_resource
     assert resource is not None
@@ -83,7 +90,7 @@ def _firsts(plan: Plan, relation: Relation) -> list[Action]:
     return [plan.get(resource, task, None, optional=True, interval=interval)]
 
 
-def _order_after(plan: Plan, first: Action | None, relation: Relation) -> None:
+def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrdering) -> None:
     resource = relation.then_resource
     assert resource is not None
     flags = relation.flags
@@ -100,7 +107,7 @@ def _order_after(plan: Plan, first: Action | None, relation: Relation) -> None:
 # probes
 
 
-def _order_probes(plan: Plan) -> None:
+def _order_probes(plan: ActionPlan) -> None:
     if not any(action.key.endswith("_monitor_0") for action in plan.actions):
         return
     for leaf in plan.cluster.leaves():
@@ -109,11 +116,11 @@ def _order_probes(plan: Plan) -> None:
         _order_probes_like_stop(plan, relation)
 
 
-def _probes(plan: Plan, resource: Resource) -> list[Action]:
+def _probes(plan: ActionPlan, resource: Resource) -> list[Action]:
     return plan.find(resource, operation_key(resource.id, "monitor"))
 
 
-def _order_probes_of(plan: Plan, resource: Primitive) -> None:
+def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
     """Order the probes of a resource before the stops of those that would be restarted if it had to be started."""
     for probe in _probes(plan, resource):
         visited: set[int] = set()
@@ -122,7 +129,7 @@ def _order_probes_of(plan: Plan, resource: Primitive) -> None:
             _order_before_restarts(plan, probe, edge.action, visited)
 
 
-def _gate_instances(plan: Plan, probe: Action, edge: Edge) -> None:
+def _gate_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None:
     """If a probe cannot be run, keep the inactive instances of its clone from starting."""
     then = edge.action
     assert probe.resource is not None
@@ -140,7 +147,7 @@ def _gate_instances(plan: Plan, probe: Action, edge: Edge) -> None:
 _DOWN = {"start": "stop", "promote": "demote"}
 
 
-def _order_before_restarts(plan: Plan, probe: Action, after: Action, visited: set[int]) -> None:
+def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visited: set[int]) -> None:
     if after.id in visited:
         return
     visited.add(after.id)
@@ -172,7 +179,7 @@ def _leads_into(probe: Action, after: Action, then: Action) -> bool:
     return True
 
 
-def _order_probes_like_stop(plan: Plan, relation: Relation) -> None:
+def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None:
     """Order the probes of a resource before everything that its stop is ordered before."""
     first, then = relation.first_resource, relation.then_resource
     if first is None or first is then or not _is_stop(relation):
@@ -199,14 +206,14 @@ def _may_wait_for(probe: Action, then: Action) -> bool:
     return then.task != "do_shutdown" or then.node is probe.node
 
 
-def _is_stop(relation: Relation) -> bool:
+def _is_stop(relation: PendingOrdering) -> bool:
     if relation.first_action is not None:
         return relation.first_action.task == "stop"
     assert relation.first_resource is not None
     return relation.first_key == operation_key(relation.first_resource.id, "stop")
 
 
-def _then_task(relation: Relation) -> str:
+def _then_task(relation: PendingOrdering) -> str:
     if relation.then_action is not None:
         return relation.then_action.task
     return split_key(relation.then_key)[1]
@@ -215,7 +222,7 @@ def _then_task(relation: Relation) -> str:
 # illegal edges
 
 
-def _drop_illegal(plan: Plan) -> None:
+def _drop_illegal(plan: ActionPlan) -> None:
     for action in reversed(plan.actions):
         resource = action.resource
         if resource is not None and (resource.launched or action.task == "migrate_to"):
@@ -224,7 +231,7 @@ def _drop_illegal(plan: Plan) -> None:
                     edge.flags = NONE
 
 
-def _is_illegal(edge: Edge, action: Action, resource: Resource) -> bool:
+def _is_illegal(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
     if resource.launched and edge.action.resource is not None and not edge.flags & GUEST_ALLOWED:
         node = edge.action.node
         if node is not None and node.connection is not None and node.connection in resource.launched:
@@ -234,7 +241,7 @@ def _is_illegal(edge: Edge, action: Action, resource: Resource) -> bool:
     return _closes_loop(action, action, edge, set())
 
 
-def _closes_loop(goal: Action, action: Action, edge: Edge, seen: set[int]) -> bool:
+def _closes_loop(goal: Action, action: Action, edge: OrderingEdge, seen: set[int]) -> bool:
     """Return whether following what an action waits for leads back to `goal`."""
     if edge.action.id in seen or not is_input(action, edge):
         return False

@@ -31,7 +31,7 @@ from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.constraints import Colocation
 
 
@@ -63,7 +63,7 @@ INVERSE = {
 }
 
 
-def order_anti_colocated(plan: Plan, colocation: Colocation) -> None:
+def order_anti_colocated(plan: ActionPlan, colocation: Colocation) -> None:
     """Have each of two resources that must not be together leave a node before the other one starts there."""
     dependent = (colocation.dependent, colocation.dependent_role)
     primary = (colocation.primary, colocation.primary_role)
@@ -85,7 +85,7 @@ def _gaining(role: Role) -> Sequence[str]:
     return ("start", "demote") if role is Role.UNPROMOTED else ("start",)
 
 
-def order_configured(plan: Plan, element: Element) -> None:
+def order_configured(plan: ActionPlan, element: Element) -> None:
     """Add the relations of one ``rsc_order`` element."""
     kind = read_order_kind(element)
     symmetric = _is_symmetric(element, kind)
@@ -145,7 +145,7 @@ class _OrderedPair:
     then_task: str
 
 
-def _order_simple(plan: Plan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
+def _order_simple(plan: ActionPlan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
     flags = _flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
     minimum = _minimum_instances(element, step.first)
     if minimum:
@@ -167,7 +167,7 @@ def _minimum_instances(element: Element, first: Resource) -> int:
     return 1 if parse_boolean(element.get("require-all")) is False else 0
 
 
-def _order_minimum(plan: Plan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
+def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
     counter = plan.pseudo(f"clone-one-or-more:{id}")
     counter.required_runnable = minimum
     for child in step.first.children:
@@ -195,7 +195,7 @@ class _ResourceSet:
     kind: OrderKind | None = None
 
 
-def _side(plan: Plan, name: str, task: str) -> _ResourceSet:
+def _side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
     """One side of an ordering without resource sets, given by `name`; it has no members if the name is unknown."""
     resource = find_resource(plan.cluster, name)
     if resource is not None:
@@ -208,7 +208,7 @@ def _outermost(resource: Resource) -> Resource:
     return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
 
 
-def _read_set(plan: Plan, element: Element) -> _ResourceSet:
+def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
     members = set_members(plan.cluster, element)
     require_all = parse_boolean(element.get("require-all"))
     task = element.get("action") or ""
@@ -223,7 +223,7 @@ def _read_set(plan: Plan, element: Element) -> _ResourceSet:
     )
 
 
-def _order_sets(plan: Plan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
+def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
     previous: _ResourceSet | None = None
     for child in resource_sets(plan.cluster, element):
         current = _read_set(plan, child)
@@ -242,7 +242,7 @@ def _set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bo
     return (symmetrical is not False) and kind is not OrderKind.SERIALIZE
 
 
-def _order_inside(plan: Plan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
+def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
     members = current.members
     task = current.task or "start"
     if len(members) < 2:
@@ -264,7 +264,9 @@ def _order_inside(plan: Plan, current: _ResourceSet, kind: OrderKind, *, symmetr
             plan.order_tasks(then, task, first, task, flags)
 
 
-def _order_two_sets(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
+def _order_two_sets(
+    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, *, symmetric: bool
+) -> None:
     _order_set_pair(plan, first, then, kind, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
     if symmetric:
         _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
@@ -275,7 +277,9 @@ def _set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
     return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
 
 
-def _order_set_pair(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry) -> None:
+def _order_set_pair(
+    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry
+) -> None:
     first_task, then_task = _set_task(first, mode), _set_task(then, mode)
     flags = _flags(kind, first_task, mode)
     if not (first.require_all or first_task in ("stop", "demote")):
@@ -298,7 +302,7 @@ def _end(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
     return resource_set.members[-1:] if last else resource_set.members[:1]
 
 
-def _count_any(plan: Plan, first: _ResourceSet, task: str) -> Action:
+def _count_any(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
     counter = plan.pseudo(f"one-or-more:{first.id}")
     counter.required_runnable = 1
     for member in first.members:

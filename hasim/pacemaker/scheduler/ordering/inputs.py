@@ -5,7 +5,7 @@ Corresponds to `should_add_input_to_graph` and `pcmk__graph_has_loop` in Pacemak
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.actions.action import Action, Edge
+from hasim.pacemaker.scheduler.actions.action import Action, OrderingEdge
 from hasim.pacemaker.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN_GRAPHED,
     FORCED,
@@ -48,7 +48,7 @@ def is_eligible(action: Action) -> bool:
     return node.online and not node.unclean
 
 
-def is_input(action: Action, edge: Edge) -> bool:
+def is_input(action: Action, edge: OrderingEdge) -> bool:
     """Whether an action waits for the one at the other end of an edge. An edge without effect loses its flags."""
     predecessor, meaning = edge.action, edge.flags
     if meaning == NONE:

@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.cib.values import is_true
-from hasim.pacemaker.scheduler.actions.action import Action, Edge, connect
+from hasim.pacemaker.scheduler.actions.action import Action, OrderingEdge, connect
 from hasim.pacemaker.scheduler.actions.collective_flags import action_flags, task_of_instance
 from hasim.pacemaker.scheduler.actions.flags import (
     ASYMMETRIC,
@@ -52,7 +52,7 @@ THEN: int = 2
 
 
 def propagate(
-    updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: Edge
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: OrderingEdge
 ) -> int:
     """Apply all flags of an edge; return which of its actions were changed, as `FIRST` and `THEN` combined."""
     node = then.node
@@ -100,7 +100,7 @@ def _count(updater: ActionUpdater, first: Action, then: Action, first_flags: int
     return 0
 
 
-def _resolve_nested_probe(first: Action, first_flags: int, edge: Edge) -> None:
+def _resolve_nested_probe(first: Action, first_flags: int, edge: OrderingEdge) -> None:
     if not first_flags & RUNNABLE and first.resource is not None and first.resource.active_on:
         edge.flags = NONE
     else:

@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.action import Action, operation_key
-from hasim.pacemaker.scheduler.actions.connection import ConnectionState, connection_state
 from hasim.pacemaker.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,
     GUEST_ALLOWED,
@@ -17,17 +16,18 @@ from hasim.pacemaker.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
+from hasim.pacemaker.scheduler.actions.remote_connection import ConnectionState, connection_state
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
 
 _DOWN = frozenset({"stop", "migrate_to", "migrate_from"})
 
 
-def order_remote_actions(plan: Plan) -> None:
+def order_remote_actions(plan: ActionPlan) -> None:
     """Add the relations between the actions on remote and guest nodes and those of the nodes' connections."""
     if not any(node.is_remote for node in plan.cluster.nodes):
         return
@@ -51,12 +51,12 @@ def order_remote_actions(plan: Plan) -> None:
             _order_on_remote(plan, action, node.connection)
 
 
-def _after_start(plan: Plan, first: Primitive, then: Action, flags: int = 0) -> None:
+def _after_start(plan: ActionPlan, first: Primitive, then: Action, flags: int = 0) -> None:
     flags |= GUEST_ALLOWED | UNRUNNABLE_FIRST_BLOCKS
     plan.order(first, operation_key(first.id, "start"), then.resource, then, flags)
 
 
-def _before_stop(plan: Plan, first: Action, then: Primitive, flags: int = 0) -> None:
+def _before_stop(plan: ActionPlan, first: Action, then: Primitive, flags: int = 0) -> None:
     plan.order(first.resource, first, then, operation_key(then.id, "stop"), flags | GUEST_ALLOWED)
 
 
@@ -64,7 +64,7 @@ def _is_recurring(action: Action) -> bool:
     return action.interval > 0
 
 
-def _order_on_guest(plan: Plan, action: Action, connection: Primitive) -> None:
+def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> None:
     launcher, node = connection.launcher, action.node
     assert launcher is not None
     assert node is not None
@@ -82,7 +82,7 @@ def _order_on_guest(plan: Plan, action: Action, connection: Primitive) -> None:
         _after_start(plan, connection, action, FIRST_IMPLIES_THEN)
 
 
-def _order_on_remote(plan: Plan, action: Action, connection: Primitive) -> None:
+def _order_on_remote(plan: ActionPlan, action: Action, connection: Primitive) -> None:
     assert action.node is not None
     state = connection_state(action.node)
     if action.task in ("start", "promote"):
@@ -98,7 +98,7 @@ def _order_on_remote(plan: Plan, action: Action, connection: Primitive) -> None:
         _order_one_off(plan, action, connection, state)
 
 
-def _order_end(plan: Plan, action: Action, connection: Primitive, state: ConnectionState) -> None:
+def _order_end(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
     assert action.node is not None
     if state is ConnectionState.ALIVE:
         _before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
@@ -110,7 +110,7 @@ def _order_end(plan: Plan, action: Action, connection: Primitive, state: Connect
         _after_start(plan, connection, action)
 
 
-def _order_one_off(plan: Plan, action: Action, connection: Primitive, state: ConnectionState) -> None:
+def _order_one_off(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
     """Order a probe, notification or clean-up on a remote node."""
     assert action.node is not None
     if action.task == "monitor" and state is ConnectionState.FAILED:

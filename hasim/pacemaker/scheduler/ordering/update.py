@@ -12,7 +12,7 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.actions.action import Action, connect, notify_key, operation_key
 from hasim.pacemaker.scheduler.actions.collective_flags import COMPLETION, flags_for_ordering
 from hasim.pacemaker.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
-from hasim.pacemaker.scheduler.actions.plan import Plan, set_reason
+from hasim.pacemaker.scheduler.actions.plan import ActionPlan, set_reason
 from hasim.pacemaker.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
 from hasim.pacemaker.scheduler.ordering.propagation import FIRST, THEN, propagate
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
@@ -20,7 +20,7 @@ from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, 
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.actions.action import Edge
+    from hasim.pacemaker.scheduler.actions.action import OrderingEdge
     from hasim.pacemaker.scheduler.node import Node
 
 _COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
@@ -30,7 +30,7 @@ _COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
 class ActionUpdater:
     """Updates actions along their edges until nothing changes."""
 
-    plan: Plan
+    plan: ActionPlan
 
     def update(self, then: Action) -> None:
         """Apply all edges that lead to an action, and update all actions that this affects."""
@@ -57,7 +57,7 @@ class ActionUpdater:
         for edge in reversed(action.after):
             self.update(edge.action)
 
-    def _apply(self, edge: Edge, then: Action) -> int:
+    def _apply(self, edge: OrderingEdge, then: Action) -> int:
         first = edge.action
         first_node, then_node = _place(first), _place(then)
         if edge.flags & IF_ON_SAME_NODE and first_node is not None and then_node is not None:

@@ -18,7 +18,6 @@ from __future__ import annotations
 from functools import cmp_to_key
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import OrderingConstraint
 from hasim.pacemaker.scheduler.history.shutdown_lock import apply_locks
 from hasim.pacemaker.scheduler.node import Node
@@ -37,6 +36,7 @@ from hasim.pacemaker.scheduler.unpack.colocation import add_group_colocations, u
 from hasim.pacemaker.scheduler.unpack.health import constrain_by_health, measure_health
 from hasim.pacemaker.scheduler.unpack.location import apply_locations, unpack_location
 from hasim.pacemaker.scheduler.unpack.tickets import unpack_ticket
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 ASSIGNERS.update({Primitive: assign_primitive, Group: assign_group, Clone: assign_clone, Bundle: assign_bundle})
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cmp_to_key
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.banning import ban_everywhere
+from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder

@@ -7,12 +7,12 @@ in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.score import INFINITY, format_score
-from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.scheduler.ban_scores import ban
 from hasim.pacemaker.scheduler.history.failcount import PREFIX, fail_count
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
-from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, Discovery
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ResourceDiscovery
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def add_stickiness(cluster: WorkingSet) -> None:
@@ -74,5 +74,5 @@ def _check_discovery(resource: Resource, node: Node) -> None:
         for child in resource.children:
             _check_discovery(child, node)
         entry = resource.scores.get(node)
-        if entry is not None and entry.discovery is not Discovery.EXCLUSIVE:
+        if entry is not None and entry.discovery is not ResourceDiscovery.EXCLUSIVE:
             entry.ban(resource.cluster.cause(CauseKind.DISCOVERY, -INFINITY))

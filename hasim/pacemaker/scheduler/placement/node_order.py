@@ -9,9 +9,9 @@ from collections.abc import Iterable, Mapping
 from functools import cmp_to_key
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.scores import ScoreEntry
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def sort_by_preference(

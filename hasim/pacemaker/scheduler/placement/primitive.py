@@ -6,7 +6,7 @@ Corresponds to `pcmk__primitive_assign` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.banning import ban_everywhere
+from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, record_ignored

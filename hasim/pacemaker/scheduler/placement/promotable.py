@@ -11,7 +11,7 @@ from functools import cmp_to_key
 
 from hasim.cib import score as arithmetic
 from hasim.cib.score import INFINITY, parse_score
-from hasim.pacemaker.scheduler.banning import ban_everywhere
+from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, single_node

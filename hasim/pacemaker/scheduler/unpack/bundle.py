@@ -12,7 +12,7 @@ from hasim.cib.values import is_true
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.remote import add_remote_node
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Replica, Resource
-from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, Discovery, ScoreEntry, ScoreTable
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ResourceDiscovery, ScoreEntry, ScoreTable
 from hasim.pacemaker.scheduler.unpack.bundle_config import (
     BundleConfig,
     address_element,
@@ -24,8 +24,8 @@ from hasim.pacemaker.scheduler.unpack.bundle_config import (
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
-    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
+    from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _PREFERENCE = 500
 """The score of the bundled resource on its guest node."""
@@ -55,7 +55,7 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
         bundle.inner.notify = any(is_true(child.meta.get("notify")) for child in bundle.inner.children)
         bundle.children.append(bundle.inner)
     builder.cluster.sort_nodes()
-    for node in [node for node in bundle.scores if node.master.discovery is Discovery.NEVER]:
+    for node in [node for node in bundle.scores if node.master.discovery is ResourceDiscovery.NEVER]:
         del bundle.scores[node]
     return bundle
 
@@ -97,7 +97,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     node = _guest_node(cluster, name)
     replica.node = node
     child.exclusive_discovery = True
-    entry = ScoreEntry(node, discovery=Discovery.EXCLUSIVE)
+    entry = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
     entry.put(
         _PREFERENCE,
         cluster.cause(
@@ -105,7 +105,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
         ),
     )
     child.scores = ScoreTable({node: entry})
-    banned = ScoreEntry(node, discovery=Discovery.EXCLUSIVE)
+    banned = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
     banned.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
     clone.scores[node] = banned
     connection = _make(builder, bundle, replica_connection_element(config, name, replica.container.id, replica.address))
@@ -122,7 +122,7 @@ def _guest_node(cluster: WorkingSet, name: str) -> Node:
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)
     node.master.put(-INFINITY, cause)
-    node.master.discovery = Discovery.NEVER
+    node.master.discovery = ResourceDiscovery.NEVER
     for top in cluster.resources:
         for resource in top.walk():
             _close(resource, node)
@@ -133,4 +133,4 @@ def _close(resource: Resource, node: Node) -> None:
     entry = resource.scores.get(node)
     if entry is not None:
         entry.ban(resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY))
-        entry.discovery = Discovery.NEVER
+        entry.discovery = ResourceDiscovery.NEVER

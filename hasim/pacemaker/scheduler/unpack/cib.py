@@ -20,10 +20,9 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib.document import Cib
-from hasim.cib.ids import References
+from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_integer
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.history.status import state_node, unpack_histories
 from hasim.pacemaker.scheduler.unpack.node_state import unpack_node_state
@@ -31,6 +30,7 @@ from hasim.pacemaker.scheduler.unpack.nodes import unpack_nodes
 from hasim.pacemaker.scheduler.unpack.options import read_options
 from hasim.pacemaker.scheduler.unpack.resources import unpack_resources
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def unpack_cluster(
@@ -47,7 +47,7 @@ def unpack_cluster(
     time zone of dates in rules that have no offset. Raises CibError if the CIB asks for far too many instances of a
     resource.
     """
-    rules = RuleContext(now, References(cib.root), zone=zone, needs_node=policy.rules_need_node)
+    rules = RuleContext(now, ElementIdIndex(cib.root), zone=zone, needs_node=policy.rules_need_node)
     cluster = WorkingSet(cib, now, read_options(cib, rules), rules, policy, explain)
     cluster.quorate = is_true(cib.root.get("have-quorum"))
     cluster.dc_uuid = cib.root.get("dc-uuid") or ""

@@ -6,11 +6,11 @@ Corresponds to `pcmk__apply_node_health` and `pe__sum_node_health_scores` in Pac
 from __future__ import annotations
 
 from hasim.cib.score import add, parse_score
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.location import add_location
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _PREFIX = "#health"
 

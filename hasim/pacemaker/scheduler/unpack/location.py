@@ -8,21 +8,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
 from hasim.cib.score import INFINITY, add, parse_score
 from hasim.linux.posix_regex import PatternError, compile_pattern
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
 from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
-from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import Discovery, ScoreTable
+from hasim.pacemaker.scheduler.scores import ResourceDiscovery, ScoreTable
 from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_location
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
-_DISCOVERY = {"always": Discovery.ALWAYS, "never": Discovery.NEVER, "exclusive": Discovery.EXCLUSIVE}
+_DISCOVERY = {
+    "always": ResourceDiscovery.ALWAYS,
+    "never": ResourceDiscovery.NEVER,
+    "exclusive": ResourceDiscovery.EXCLUSIVE,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +50,7 @@ def unpack_location(cluster: WorkingSet, element: Element) -> None:
 
 def add_location(cluster: WorkingSet, location: Location) -> None:
     """Add a location constraint, in front of the resource's older ones."""
-    if location.discovery is Discovery.EXCLUSIVE:
+    if location.discovery is ResourceDiscovery.EXCLUSIVE:
         location.resource.exclusive_discovery = True
     location.resource.locations.insert(0, location)
     cluster.locations.append(location)
@@ -95,7 +99,7 @@ def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | 
             return None
         role = role or rule.get("role")
         entries = list(_scored_nodes(cluster, rule, target))
-    discovery = _DISCOVERY.get((element.get("resource-discovery") or "").lower(), Discovery.ALWAYS)
+    discovery = _DISCOVERY.get((element.get("resource-discovery") or "").lower(), ResourceDiscovery.ALWAYS)
     return Location(element.id, target.resource, entries, _filter(role), discovery)
 
 
@@ -202,5 +206,5 @@ def apply_to_table(resource: Resource, location: Location, factor: int = 1, tabl
         entry.add(score, cause)
         if entry.discovery < location.discovery:
             entry.discovery = location.discovery
-            if location.discovery is Discovery.EXCLUSIVE:
+            if location.discovery is ResourceDiscovery.EXCLUSIVE:
                 resource.exclusive_discovery = True

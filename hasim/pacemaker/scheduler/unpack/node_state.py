@@ -8,12 +8,12 @@ from __future__ import annotations
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
 from hasim.cib.values import is_true, parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unclean_nodes import request_fencing
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:

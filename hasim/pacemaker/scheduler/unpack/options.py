@@ -14,7 +14,7 @@ from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import ClusterOptions
+from hasim.pacemaker.scheduler.working_set import ClusterOptions
 
 _LEGACY = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
 _QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}

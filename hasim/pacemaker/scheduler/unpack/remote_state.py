@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.cib.values import is_true, parse_integer
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def is_readable(cluster: WorkingSet, node: Node) -> bool:

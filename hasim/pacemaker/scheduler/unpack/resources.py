@@ -7,21 +7,21 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from hasim.cib.cache import cache_by_identity
 from hasim.cib.duration import parse_duration, to_seconds
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import is_true, parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import WorkingSet
-from hasim.pacemaker.scheduler.parameters import meta_attributes, parameters, rule_context
 from hasim.pacemaker.scheduler.remote import add_remote_nodes, is_connection, link_connection
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
+from hasim.pacemaker.scheduler.resource_attributes import meta_attributes, parameters, rule_context
 from hasim.pacemaker.scheduler.roles import MultipleActive, Requires, Role
-from hasim.pacemaker.scheduler.scores import Discovery
+from hasim.pacemaker.scheduler.scores import ResourceDiscovery
 from hasim.pacemaker.scheduler.unpack.bundle import make_bundle
 from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def with_template(element: Element, template: Element) -> Element:
@@ -161,7 +161,7 @@ class ResourceBuilder:
             connection.failure_timeout = to_seconds(connection.reconnect_interval)
         if "container" in connection.meta:
             for node in self.cluster.nodes:
-                if node.master.discovery is not Discovery.NEVER:
+                if node.master.discovery is not ResourceDiscovery.NEVER:
                     connection.scores.entry(node)
         elif "allow-migrate" not in connection.meta:
             connection.allow_migrate = True
@@ -274,7 +274,7 @@ class ResourceBuilder:
             resource.unique = top.unique
         if cluster.options.symmetric:
             for node in cluster.nodes:
-                if node.master.discovery is not Discovery.NEVER:
+                if node.master.discovery is not ResourceDiscovery.NEVER:
                     resource.scores[node] = node.master.copy()
         cluster.by_id.setdefault(resource.id, resource)
 

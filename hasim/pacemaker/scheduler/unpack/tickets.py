@@ -6,8 +6,7 @@ Corresponds to `pcmk__unpack_rsc_ticket` and `unpack_ticket_state` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.element import Element
-from hasim.pacemaker.scheduler.banning import ban_everywhere
-from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Ticket, TicketConstraint
 from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
@@ -15,6 +14,7 @@ from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unclean_nodes import request_fencing
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def unpack_ticket(cluster: WorkingSet, element: Element) -> None:

@@ -10,8 +10,8 @@ from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.tools.crm.configure.selection import build_partial_cib
 from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib, Key
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.validation import check_objects
 from hasim.tools.low_level.schema_errors import format_schema_errors
 from hasim.tools.low_level.verify_config import verify_configuration

@@ -10,10 +10,10 @@ from hasim.tools.crm.configure.level import LEVEL
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
 from hasim.tools.crmsh.create import append_operation
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.ids import make_id
 from hasim.tools.crmsh.load import replace_objects
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import is_promotable
 from hasim.tools.crmsh.parser.tokenizer import tokenize

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Element
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh import references
+from hasim.tools.crmsh import constraint_references
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.formatter.clauses import FormatContext
 from hasim.tools.crmsh.normalize import serialize_document
@@ -100,7 +100,7 @@ def _is_related(item: CibObject, resource: str) -> bool:
             for descendant in element.walk()
             if descendant is not element
         )
-    return references.refers_to(element, resource)
+    return constraint_references.refers_to(element, resource)
 
 
 def build_partial_cib(draft: DraftCib, chosen: list[CibObject], hidden: tuple[str, ...]) -> Element:

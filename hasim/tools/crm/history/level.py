@@ -8,13 +8,13 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.system.timespec import parse_timespec
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.history.events import LogLine
-from hasim.tools.crm.history.report import HistoryReport, collect_events, find_period_end, format_datetime, get_report
+from hasim.tools.crm.history.state import HistoryState, collect_events, find_period_end, format_datetime, get_report
 from hasim.tools.crm.shell import CrmShell
 
 
 def _reset_time_span(shell: CrmShell) -> bool:
     """Reset the time span to the last hour; called when the level is left."""
-    if isinstance(shell.report, HistoryReport):
+    if isinstance(shell.report, HistoryState):
         shell.report.reset_time_span(shell.context.now)
     return True
 

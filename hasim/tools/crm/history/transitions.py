@@ -7,15 +7,15 @@ import re
 from dataclasses import replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.history.events import LoggedTransition
 from hasim.tools.crm.history.level import LEVEL
-from hasim.tools.crm.history.report import (
+from hasim.tools.crm.history.state import (
     FOLDER,
-    HistoryReport,
+    HistoryState,
     collect_events,
     format_date,
     format_datetime,
@@ -174,7 +174,7 @@ def _simulate(shell: CrmShell, cib: Cib, options: list[str]) -> None:
 def _show_log(shell: CrmShell, transition: LoggedTransition, *, full_log: bool = False) -> bool:
     """Print the events of a transition with a summary or, with `full_log`, all log lines in its time span."""
     report, events = collect_events(shell)
-    span = HistoryReport(transition.start, transition.end, excluded=report.excluded)
+    span = HistoryState(transition.start, transition.end, excluded=report.excluded)
     if not full_log:
         head = f"Transition {transition.dc}:{transition.name} ({format_time(shell, transition.start)} -"
         if transition.end is None:

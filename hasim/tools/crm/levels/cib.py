@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from hasim.cib import Cib, CibError, Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
 from hasim.pacemaker.daemons.cibstore import create_empty_cib
 from hasim.tools.crm.command_tree import CommandError, CommandLevel

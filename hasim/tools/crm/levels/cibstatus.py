@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, write_xml
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.shell import CrmShell, ScratchStatus

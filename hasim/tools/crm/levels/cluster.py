@@ -6,7 +6,7 @@ Of the stages of ``crm cluster init``, only ``sbd``, which adds SBD to an existi
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.command import CommandUsageError, getopt
 from hasim.pacemaker.corosync.conf import ConfError, read_conf
 from hasim.pacemaker.sbd.disk import SbdTimeouts

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from hasim.cib import Unsupported
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.shell import CrmShell
 

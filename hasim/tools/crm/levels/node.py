@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
 from hasim.tools.crm.arguments import get_node_id, is_known_node, manage_attribute, validate_names
 from hasim.tools.crm.command_tree import CommandError, CommandLevel

@@ -8,17 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Element
+from hasim.tools.crmsh.constraint_references import resolve_members, resolve_set_ids
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.formatter.clauses import FormatContext
 from hasim.tools.crmsh.formatter.statements import format_statement
 from hasim.tools.crmsh.ids import assign_ids
-from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.normalize import format_xml_lines, is_equivalent, mark_comments, normalize_element
 from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
 from hasim.tools.crmsh.object_kinds import COMMENT_TAG, DEFAULTS_TAGS
 from hasim.tools.crmsh.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.tools.crmsh.parser.statement import parse_line
 from hasim.tools.crmsh.parser.tokenizer import QuoteError, split_logical_lines
-from hasim.tools.crmsh.references import resolve_members, resolve_set_ids
 from hasim.tools.crmsh.schema import CibSchema
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Dialect, Element
-from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.parser.tokenizer import Token
 from hasim.tools.crmsh.schema import CibSchema
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cib.connection import NotConnectedError
+from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.model import Node
 from hasim.tools.pcs.cib_edits import get_value

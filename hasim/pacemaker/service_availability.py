@@ -17,7 +17,7 @@ from hasim.linux.network import Network
 from hasim.pacemaker.agents import ResourceAgent, find_agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
 from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances, unpack_cached
-from hasim.pacemaker.primitives import list_instance_parameters, list_primitives
+from hasim.pacemaker.primitive_lookup import list_instance_parameters, list_primitives
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.world import World
 
@@ -37,7 +37,7 @@ DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", 
 """How the types of agents begin whose programs write data of their own."""
 
 
-class PartKind(StrEnum):
+class ServicePartKind(StrEnum):
     """What a part provides, which determines the harm of running it twice: data, an address or a program."""
 
     DATA = "data"
@@ -52,7 +52,7 @@ class ServicePart:
     id: str
     agent: ResourceAgent
     instances: tuple[Mapping[str, str], ...]
-    kind: PartKind
+    kind: ServicePartKind
     has_clients: bool = True
 
     def is_running(self, machine: Machine) -> bool:
@@ -83,13 +83,13 @@ class ServiceState:
     """The machines that provide a service at one moment, and the parts that are active on too many of them."""
 
     by: tuple[str, ...] = ()
-    twice: PartKind | None = None
+    twice: ServicePartKind | None = None
     holders: tuple[str, ...] = ()
 
     @property
     def is_available(self) -> bool:
         """Whether the service is working for its users."""
-        return bool(self.by) and self.twice not in (PartKind.ADDRESS, PartKind.DATA)
+        return bool(self.by) and self.twice not in (ServicePartKind.ADDRESS, ServicePartKind.DATA)
 
 
 def find_services(world: World) -> tuple[Service, ...]:
@@ -161,33 +161,33 @@ def read_part(primitive: Element, stub_agents: Collection[str], instances: Itera
     return ServicePart(primitive.id, agent, parameters, _classify_part(type_, parameters[0]), has_clients)
 
 
-def _classify_part(type_: str, parameters: Mapping[str, str]) -> PartKind:
+def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:
     if type_ in ADDRESSES:
-        return PartKind.ADDRESS
+        return ServicePartKind.ADDRESS
     shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
     if (type_ in STORAGE and not shared) or type_.lower().startswith(DATABASES):
-        return PartKind.DATA
-    return PartKind.PROGRAM
+        return ServicePartKind.DATA
+    return ServicePartKind.PROGRAM
 
 
-class MachineActivity(NamedTuple):
+class ServingPrimitives(NamedTuple):
     """The ids of the primitives that serve clients on one machine, and of those that are promoted there."""
 
     serving: frozenset[str] = frozenset()
     promoted: frozenset[str] = frozenset()
 
 
-def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> MachineActivity:
+def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
     """Inspect a machine, regardless of what the cluster believes about it."""
     if not machine.on:
-        return MachineActivity()
+        return ServingPrimitives()
     serving = [part for part in parts if part.is_serving(machine)]
     promoted = (part.id for part in serving if part.is_promoted(machine))
-    return MachineActivity(frozenset(part.id for part in serving), frozenset(promoted))
+    return ServingPrimitives(frozenset(part.id for part in serving), frozenset(promoted))
 
 
 def assess_service(
-    service: Service, activity: Mapping[str, MachineActivity], unplugged: Collection[str]
+    service: Service, activity: Mapping[str, ServingPrimitives], unplugged: Collection[str]
 ) -> ServiceState:
     """Determine which machines provide a service.
 
@@ -199,14 +199,14 @@ def assess_service(
     connected = tuple(name for name in activity if name not in unplugged)
     if service.promoted:
         promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
-        conflict = PartKind.DATA if len(promoted) > service.promoted else None
+        conflict = ServicePartKind.DATA if len(promoted) > service.promoted else None
         return ServiceState(
             tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
         )
     providers = tuple(name for name in connected if needed and needed <= activity[name].serving)
-    for kind in () if service.clone else PartKind:
+    for kind in () if service.clone else ServicePartKind:
         # An unplugged machine can still write to a shared disk.
-        candidates = tuple(activity) if kind is PartKind.DATA else connected
+        candidates = tuple(activity) if kind is ServicePartKind.DATA else connected
         for part in (part for part in service.parts if part.kind is kind):
             holders = tuple(name for name in candidates if part.id in activity[name].serving)
             if len(holders) > 1:
@@ -232,7 +232,7 @@ class ServiceMonitor:
         self.services = tuple(known)
         self._parts = [part for service in known for part in service.parts]
         self._machines: dict[str, Machine] = {}
-        self._activity: dict[str, MachineActivity] = {}
+        self._activity: dict[str, ServingPrimitives] = {}
         self._network: Network | None = None
         self._last: tuple[ServiceState, ...] = ()
 

@@ -9,7 +9,7 @@ Tick = Callable[[], bool]
 """One step of a playback. Returns False after the last one."""
 
 
-class PlaybackLoop(HasTraits):
+class TimerLoop(HasTraits):
     """Repeats a step in the kernel's event loop, without threads."""
 
     playing = Unicode()

@@ -22,7 +22,7 @@ _TAIL = 2048
 
 
 @dataclass
-class HistoryReport:
+class HistoryState:
     """The settings of ``crm history`` and the collected events; `since` and `until` are epoch seconds."""
 
     since: float
@@ -55,17 +55,17 @@ class HistoryReport:
         return "\n".join(line.text for line in lines if not any(regex.search(line.text) for regex in patterns))
 
 
-def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryReport]:
+def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryState]:
     """Return the node's context and the report of this run of crm, whose events may not have been collected yet."""
     context = shell.get_live_context()
     if not isinstance(context, NodeContext):
         raise Unsupported("crm history of a file: it is about the logs of running nodes")
-    if not isinstance(shell.report, HistoryReport):
-        shell.report = HistoryReport(context.now - _HOUR)
+    if not isinstance(shell.report, HistoryState):
+        shell.report = HistoryState(context.now - _HOUR)
     return context, shell.report
 
 
-def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryReport, EventIndex]:
+def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryState, EventIndex]:
     """Return the report and its events, collected from all reachable nodes on first use, or `again`."""
     context, report = get_report(shell)
     if report.events is None or again:
@@ -77,7 +77,7 @@ def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryRepo
     return report, report.events
 
 
-def _list_readable_nodes(context: NodeContext, report: HistoryReport) -> list[str]:
+def _list_readable_nodes(context: NodeContext, report: HistoryState) -> list[str]:
     """Return the names of the nodes whose logs can be read: those that are on and reachable."""
     network = context.stage.network
     machines = context.stage.machines

@@ -33,11 +33,11 @@ from hasim.pacemaker.scheduler.roles import Requires, Role
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.actions.plan import Plan
+    from hasim.pacemaker.scheduler.actions.plan import ActionPlan
     from hasim.pacemaker.scheduler.node import Node
 
 
-def order_internally(plan: Plan, resource: Resource) -> None:
+def order_internally(plan: ActionPlan, resource: Resource) -> None:
     """Add the implicit relations of a resource and of all its parts."""
     if isinstance(resource, Primitive):
         _order_primitive(plan, resource)
@@ -49,7 +49,7 @@ def order_internally(plan: Plan, resource: Resource) -> None:
         _order_bundle(plan, resource)
 
 
-def _order_primitive(plan: Plan, resource: Primitive) -> None:
+def _order_primitive(plan: ActionPlan, resource: Primitive) -> None:
     if not resource.managed:
         return
     plan.order_tasks(resource, "stop", resource, "start", ORDERED | FIRST_IMPLIES_THEN | INTERMEDIATE_STOP)
@@ -73,7 +73,7 @@ def _allowed_by_name(resource: Resource) -> list[Node]:
     return [entry.node for entry in sorted(resource.scores.values(), key=lambda entry: entry.node.name)]
 
 
-def _order_unfencing(plan: Plan, resource: Primitive) -> None:
+def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
     for node in _allowed_by_name(resource):
         unfence = unfence_action(plan, node, optional=True)
         stop, start = operation_key(resource.id, "stop"), operation_key(resource.id, "start")
@@ -81,7 +81,7 @@ def _order_unfencing(plan: Plan, resource: Primitive) -> None:
         plan.order(None, unfence, resource, start, FIRST_IMPLIES_SAME_NODE_THEN | IF_ON_SAME_NODE)
 
 
-def _order_utilization(plan: Plan, resource: Primitive) -> None:
+def _order_utilization(plan: ActionPlan, resource: Primitive) -> None:
     """Order stops on a node before starts there, so that the capacity is free in time."""
     for node in resource.active_on:
         stop = operation_key(resource.id, "stop")
@@ -92,14 +92,14 @@ def _order_utilization(plan: Plan, resource: Primitive) -> None:
             plan.order(None, load_stopped, resource, operation_key(resource.id, task), IF_ON_SAME_NODE_OR_TARGET)
 
 
-def _load_stopped(plan: Plan, node: Node) -> Action:
+def _load_stopped(plan: ActionPlan, node: Node) -> Action:
     key = f"load_stopped_{node.name}"
     action = plan.get(None, key, node, optional=False, key=key)
     action.flags |= PSEUDO | RUNNABLE
     return action
 
 
-def _order_group(plan: Plan, group: Group) -> None:
+def _order_group(plan: ActionPlan, group: Group) -> None:
     plan.order_tasks(group, "stop", group, "stopped", UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(group, "stopped", group, "start", ORDERED)
     plan.order_tasks(group, "start", group, "running", UNRUNNABLE_FIRST_BLOCKS)
@@ -117,7 +117,7 @@ def _order_group(plan: Plan, group: Group) -> None:
         previous = member
 
 
-def _order_member(plan: Plan, group: Group, member: Resource, *, is_first: bool) -> None:
+def _order_member(plan: ActionPlan, group: Group, member: Resource, *, is_first: bool) -> None:
     down, post = THEN_IMPLIES_FIRST_GRAPHED, FIRST_IMPLIES_THEN_GRAPHED
     if is_first and group.ordered:
         down, post = down | ORDERED, FIRST_IMPLIES_THEN
@@ -143,7 +143,7 @@ def _order_member(plan: Plan, group: Group, member: Resource, *, is_first: bool)
             plan.order_tasks(group, "promote", member, "promote", begin)
 
 
-def _order_after_previous(plan: Plan, group: Group, member: Resource, previous: Resource) -> None:
+def _order_after_previous(plan: ActionPlan, group: Group, member: Resource, previous: Resource) -> None:
     plan.order_tasks(previous, "start", member, "start", FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(member, "stop", previous, "stop", ORDERED | INTERMEDIATE_STOP)
     if member.active_on and not previous.active_on:
@@ -153,7 +153,7 @@ def _order_after_previous(plan: Plan, group: Group, member: Resource, previous: 
         plan.order_tasks(member, "demote", previous, "demote", ORDERED)
 
 
-def _order_clone(plan: Plan, clone: Clone) -> None:
+def _order_clone(plan: ActionPlan, clone: Clone) -> None:
     plan.order_tasks(clone, "stopped", clone, "start", ORDERED)
     plan.order_tasks(clone, "start", clone, "running", UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(clone, "stop", clone, "stopped", UNRUNNABLE_FIRST_BLOCKS)
@@ -175,7 +175,7 @@ def _order_clone(plan: Plan, clone: Clone) -> None:
         _order_promotions(plan, clone)
 
 
-def _order_bundle(plan: Plan, bundle: Bundle) -> None:
+def _order_bundle(plan: ActionPlan, bundle: Bundle) -> None:
     for replica in bundle.replicas:
         _order_replica(plan, bundle, replica)
     clone = bundle.inner
@@ -193,7 +193,7 @@ def _order_bundle(plan: Plan, bundle: Bundle) -> None:
             plan.order_tasks(clone, done, bundle, done, FIRST_IMPLIES_THEN_GRAPHED)
 
 
-def _order_replica(plan: Plan, bundle: Bundle, replica: Replica) -> None:
+def _order_replica(plan: ActionPlan, bundle: Bundle, replica: Replica) -> None:
     container = replica.container
     order_internally(plan, container)
     plan.order_tasks(bundle, "start", container, "start", UNRUNNABLE_FIRST_BLOCKS | THEN_IMPLIES_FIRST_GRAPHED)
@@ -221,12 +221,12 @@ _PROMOTABLE_RESTART = (
 )
 
 
-def _order_restart(plan: Plan, collective: Resource) -> None:
+def _order_restart(plan: ActionPlan, collective: Resource) -> None:
     for first, then in _PROMOTABLE_RESTART:
         plan.order_tasks(collective, first, collective, then, ORDERED)
 
 
-def _order_promotions(plan: Plan, clone: Clone) -> None:
+def _order_promotions(plan: ActionPlan, clone: Clone) -> None:
     _order_restart(plan, clone)
     previous: Resource | None = None
     for child in clone.children:

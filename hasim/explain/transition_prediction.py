@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 @dataclass(frozen=True, slots=True)
-class PredictedState:
+class PredictedResourceRoles:
     """The current and planned roles of a primitive's instances by node.
 
     `awaited_fencing` lists the nodes that must be fenced before it starts, and `tasks` its planned operations.
@@ -58,7 +58,7 @@ class TransitionPrediction:
                 name = action.primitive.long_id or action.primitive.id
                 self._done.setdefault(name, {})[action.operation, action.node] = action.id
 
-    def get_state(self, name: str) -> PredictedState:
+    def get_state(self, name: str) -> PredictedResourceRoles:
         """Return the state of a primitive by its configured id."""
         leaves = [leaf for leaf in self.cluster.leaves() if leaf.configured_id == name]
         current = _select_highest_roles(
@@ -71,7 +71,7 @@ class TransitionPrediction:
         tasks = tuple(sorted({task for task, _ in actions} - {"monitor", "notify", "cancel"}))
         starts = [number for (task, _), number in actions.items() if task in ("start", "promote")]
         managed, blocked = all(leaf.managed for leaf in leaves), any(leaf.blocked for leaf in leaves)
-        return PredictedState(current, planned, self._find_awaited_fencing(starts), tasks, managed, blocked)
+        return PredictedResourceRoles(current, planned, self._find_awaited_fencing(starts), tasks, managed, blocked)
 
     def get_placement(self) -> dict[str, tuple[str, ...]]:
         """Return the future nodes of each primitive. Instances of an anonymous clone share one entry."""

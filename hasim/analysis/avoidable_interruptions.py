@@ -15,13 +15,13 @@ from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib import Cib, Element
-from hasim.cib.cache import cache_by_identity
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
 from hasim.i18n import format_list, translate
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.services import ADDRESSES, Service, ServiceMonitor
+from hasim.pacemaker.service_availability import ADDRESSES, Service, ServiceMonitor
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
@@ -31,7 +31,7 @@ SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 
 
 @dataclass(frozen=True, slots=True)
-class ConfigAdvisory:
+class AvoidableInterruption:
     """An avoidable interruption: `trace` reproduces it, and `command` prevents it."""
 
     kind: str
@@ -60,7 +60,7 @@ class ConfigAdvisory:
         return f"{self.kind} {self.service}"
 
 
-def find_advisories(state_space: StateSpace, node: str) -> list[ConfigAdvisory]:
+def find_advisories(state_space: StateSpace, node: str) -> list[AvoidableInterruption]:
     """Check failback to `node` or, if it is "", clones and addresses. A task for `InjectionRunner.map`."""
     if node:
         return list(_find_failbacks(state_space.start, node, state_space.services))
@@ -84,7 +84,7 @@ def cycle_standby(
     return (left, rejoined) if left is not None and rejoined is not None else None
 
 
-def _find_failbacks(start: World, node: str, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
+def _find_failbacks(start: World, node: str, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
     """Find services that move back to a returning node, but would not with stickiness."""
     cycle = cycle_standby(start, node, services)
     needless = _select_moved(cycle[1]) if cycle is not None else {}
@@ -96,7 +96,7 @@ def _find_failbacks(start: World, node: str, services: Sequence[Service]) -> Ite
     for name, outcome in needless.items():
         if name not in _select_moved(sticky_cycle[1]):
             trace = FaultTrace((left.event, rejoined.event), (outcome,), (left.inputs, rejoined.inputs))
-            yield ConfigAdvisory("moves-back", name, outcome.nodes, outcome.downtime or 0, SET_STICKINESS, trace)
+            yield AvoidableInterruption("moves-back", name, outcome.nodes, outcome.downtime or 0, SET_STICKINESS, trace)
 
 
 @cache_by_identity(1)
@@ -114,7 +114,7 @@ def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
     }
 
 
-def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
+def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
     """Find clones that restart on all nodes when one node leaves or joins, but would not with interleave."""
     cib = get_current_cib(start)
     clones = [item for item in cib.resources.children if item.tag in ("clone", "master")] if cib is not None else []
@@ -132,7 +132,7 @@ def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[
             and interleaved is not None
             and not _find_interrupted_nodes(interleaved, events, cloned, clone.id)[0]
         ):
-            yield ConfigAdvisory("restarts-everywhere", clone.id, interrupted, 0, command, trace)
+            yield AvoidableInterruption("restarts-everywhere", clone.id, interrupted, 0, command, trace)
 
 
 def _is_interleaved(clone: Element) -> bool:
@@ -167,7 +167,7 @@ def _find_interrupted_nodes(
     return tuple(sorted(lost)), FaultTrace(tuple(events), (outcome,), tuple(inputs))
 
 
-def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
+def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
     """Find addresses that end up away from the promoted instance because their colocation has no role."""
     cib = get_current_cib(start)
     promotable = {service.name for service in services if service.promoted}
@@ -189,7 +189,7 @@ def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iter
                 and fixed is not None
                 and _trace_separation(fixed, event, services, address, clone) is None
             ):
-                yield ConfigAdvisory("astray", address, trace.outcomes[0].nodes, 0, command, trace)
+                yield AvoidableInterruption("astray", address, trace.outcomes[0].nodes, 0, command, trace)
                 break
 
 

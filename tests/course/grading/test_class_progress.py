@@ -11,7 +11,12 @@ import pytest
 from hasim import Session
 from hasim.cli import main
 from hasim.course import SessionGrade
-from hasim.course.grading.progress import LearnerProgress, SavedSessionFile, format_progress_table, summarize_progress
+from hasim.course.grading.class_progress import (
+    LearnerProgress,
+    SavedSessionFile,
+    format_progress_table,
+    summarize_progress,
+)
 
 
 def saved(name: str, minutes: float, *lines: str) -> SavedSessionFile:
