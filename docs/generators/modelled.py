@@ -157,7 +157,7 @@ def _element(argument: ast.expr) -> str:
 
 
 def _agents() -> Iterator[str]:
-    import_module("hasim.pacemaker.agents.all")
+    import_module("hasim.pacemaker.agents.import_all")
     descriptions: dict[str, list[str]] = {}
     compared = Counter(f"ocf:heartbeat:{case.agent}" for case in CASES)
     agents = {name: agent for name, agent in list_agents().items() if type(agent).__module__.startswith("hasim.")}

@@ -17,7 +17,7 @@ from hasim.analysis.trace_search import FaultTrace
 from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.i18n import format_list, translate
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib

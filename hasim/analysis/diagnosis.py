@@ -27,7 +27,7 @@ from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
-from hasim.session.scenarios.options import QNETD_ADDRESS
+from hasim.session.scenarios.header_validation import QNETD_ADDRESS
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"

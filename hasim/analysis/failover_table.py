@@ -12,7 +12,7 @@ from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecast
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.service_availability import WATCHERS
-from hasim.session.scenarios.options import list_remote_nodes
+from hasim.session.scenarios.header_validation import list_remote_nodes
 
 MAX_GROUPS: Final = 30
 """Above this number of row groups, similar groups are merged."""

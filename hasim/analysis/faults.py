@@ -10,7 +10,7 @@ from itertools import combinations, product
 from typing import Any, Final
 
 from hasim.cib import INFINITY, Cib
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.i18n import format_list, translate
 from hasim.linux.machine import PowerState
 from hasim.linux.shell_quoting import quote_command

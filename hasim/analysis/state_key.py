@@ -16,7 +16,7 @@ from typing import Any, Final
 from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import ProcessTable
 from hasim.pacemaker.daemon_state import NodeDaemonStates

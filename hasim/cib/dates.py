@@ -7,7 +7,7 @@ from calendar import monthrange
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
 
 from hasim.cib.element import Element
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 
 _DATE = re.compile(
     r"\s*(?:(?P<year>\d{4})-?W(?P<week>\d{2})-?(?P<weekday>\d)|(?P<oyear>\d{4})-?(?P<ordinal>\d{3})(?!\d)"

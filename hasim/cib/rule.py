@@ -12,7 +12,7 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
 from hasim.cib.ids import ElementIdIndex
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 
 _MAX_DEPTH = 200
 """Deeper nesting can only result from a reference loop."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 
 INFINITY = 1_000_000
 """A score of this much or more is infinite."""

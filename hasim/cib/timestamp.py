@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.cib.document import Cib
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 
 DEFAULT_NOW: Final = 1_777_798_800
 """2026-05-03T09:00:00Z, the default start time of a session."""

@@ -11,8 +11,8 @@ from hasim.cli.console import (
     ExitStatus,
     print_error,
 )
+from hasim.cli.hosted_lesson_links import PLACEHOLDER, LaunchLinkError, build_launch_links, find_repository
 from hasim.cli.lab import LESSON_HELP, resolve_lesson
-from hasim.cli.launch_urls import PLACEHOLDER, LaunchLinkError, build_launch_links, find_repository
 from hasim.course.notebooks import detect_system_language, find_lessons_folder, resolve_lesson_language
 from hasim.host_files import read_text
 from hasim.i18n import translate

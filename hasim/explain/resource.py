@@ -102,7 +102,7 @@ def explain_resource(
 
 
 @dataclass(slots=True)
-class ResourceStatus:
+class PrimitiveSituation:
     """A primitive with its state and situation. `is_resolved` tests whether another state solves the problem."""
 
     leaf: Primitive
@@ -111,28 +111,30 @@ class ResourceStatus:
     is_resolved: StatePredicate
 
 
-def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> ResourceStatus:
+def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> PrimitiveSituation:
     """Return the most serious situation of a primitive."""
     state = prediction.get_state(leaf.configured_id)
     expected, promoted = count_expected_instances(prediction.cluster, [leaf])
     if leaf.removed:
-        return ResourceStatus(leaf, state, "removed", lambda other: False)
+        return PrimitiveSituation(leaf, state, "removed", lambda other: False)
     if state.blocked:
-        return ResourceStatus(leaf, state, "blocked", lambda other: not other.blocked)
+        return PrimitiveSituation(leaf, state, "blocked", lambda other: not other.blocked)
     if not state.managed and state.current:
-        return ResourceStatus(leaf, state, "unmanaged", lambda other: other.managed)
+        return PrimitiveSituation(leaf, state, "unmanaged", lambda other: other.managed)
     if not state.planned and any(node.unclean for node in leaf.active_on):
-        return ResourceStatus(leaf, state, "stuck", lambda other: not other.current)
+        return PrimitiveSituation(leaf, state, "stuck", lambda other: not other.current)
     if not state.planned:
         situation = "stopping" if state.current else "nowhere"
-        return ResourceStatus(leaf, state, situation, lambda other: bool(other.planned))
+        return PrimitiveSituation(leaf, state, situation, lambda other: bool(other.planned))
     if state.awaited_fencing:
-        return ResourceStatus(leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing)
+        return PrimitiveSituation(
+            leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing
+        )
     if promoted and not state.promoted:
-        return ResourceStatus(leaf, state, "unpromoted", lambda other: other.promoted)
+        return PrimitiveSituation(leaf, state, "unpromoted", lambda other: other.promoted)
     if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
-        return ResourceStatus(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
-    return ResourceStatus(leaf, state, "here", lambda other: other.planned != state.planned)
+        return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
+    return PrimitiveSituation(leaf, state, "here", lambda other: other.planned != state.planned)
 
 
 def find_problem_resources(
@@ -164,7 +166,7 @@ class ResourceExplainer:
         self._status = self._select_worst(leaves)
         self._runner = CounterfactualRunner(scheduler, self._prediction, self._status.leaf.configured_id)
 
-    def _select_worst(self, leaves: Sequence[Primitive]) -> ResourceStatus:
+    def _select_worst(self, leaves: Sequence[Primitive]) -> PrimitiveSituation:
         """Return the status of the first primitive with the most serious situation."""
         statuses = [
             classify_resource(self._prediction, leaf)

@@ -17,8 +17,8 @@ from hasim.plotting.rendering import encode_figure, open_figure
 from hasim.session.timeline import FailCountChange, ThresholdInterval, Timeline, find_intervals
 from hasim.views.animation import AnimationFrame
 from hasim.views.animation.incident import animate_incident
-from hasim.views.assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
 
 
 def render_incident_page(incident: RecordedIncident, lang: str, zone: tzinfo = UTC) -> str:

@@ -18,8 +18,8 @@ from hasim.session import Session, Step
 from hasim.session.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
-from hasim.views.collect import build_cluster_view
-from hasim.views.history import describe_failcounts, describe_history
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.timeline_series import describe_failcounts, describe_history
 
 MAX_OUTPUT_LENGTH: Final = 20_000
 """The output of a step is truncated to this many characters."""

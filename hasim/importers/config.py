@@ -34,7 +34,7 @@ from hasim.importers.scheduler_forecast import (
 )
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
-from hasim.session.scenarios.options import MAX_NODES, NON_MEMBER_TYPES, is_host_name
+from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, is_host_name
 from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.schema import CibSchema
 

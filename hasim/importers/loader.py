@@ -12,7 +12,7 @@ from hasim.importers.config import ImportedConfig, ImportMode, parse_config
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.import_notes import format_warnings
 from hasim.session.errors import check_name
-from hasim.session.scenarios.options import validate_nodes
+from hasim.session.scenarios.header_validation import validate_nodes
 
 
 def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | None, lang: str) -> ImportedConfig:

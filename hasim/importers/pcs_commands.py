@@ -12,7 +12,7 @@ from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
-from hasim.session.scenarios.options import MAX_NODES, is_host_name
+from hasim.session.scenarios.header_validation import MAX_NODES, is_host_name
 from hasim.tools.pcs.invocation import tolerate_unknown_agents
 
 _COMMAND: Final = re.compile(

@@ -25,15 +25,15 @@ from hasim.linux.world import EventRecord, ScheduledEvent
 from hasim.pacemaker.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.pacemaker.corosync import daemon as _corosync
 from hasim.pacemaker.corosync import qnetd_connection as _arbiter
+from hasim.pacemaker.daemons import action_dispatch as _dispatch
 from hasim.pacemaker.daemons import alerts as _alerts
 from hasim.pacemaker.daemons import cleanup as _cleanup
-from hasim.pacemaker.daemons import dispatch as _dispatch
 from hasim.pacemaker.daemons import election as _election
 from hasim.pacemaker.daemons import operation_results as _results
 from hasim.pacemaker.daemons import pacemakerd as _pacemakerd
 from hasim.pacemaker.faults import apply_fault
 from hasim.pacemaker.fencing import daemon as _fencer
-from hasim.pacemaker.fencing import transition as _fencing
+from hasim.pacemaker.fencing import fence_action as _fencing
 from hasim.pacemaker.remote import agent as _remote
 from hasim.pacemaker.sbd import inquisitor as _watch
 from hasim.pacemaker.sbd import watchdog_checks as _demand

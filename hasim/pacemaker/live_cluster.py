@@ -8,10 +8,10 @@ from hasim.cib import Cib
 from hasim.pacemaker.corosync.totem import get_delivery_delay
 from hasim.pacemaker.daemon_state import update_stack
 from hasim.pacemaker.daemons import attributes, status_edits
+from hasim.pacemaker.daemons.action_dispatch import clear_fail_counts
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration, update_status
 from hasim.pacemaker.daemons.cleanup import request_delete, request_failure, request_reprobe
 from hasim.pacemaker.daemons.controller import find_dc
-from hasim.pacemaker.daemons.dispatch import clear_fail_counts
 from hasim.pacemaker.fencing.client import FencerClient
 from hasim.pacemaker.primitive_lookup import find_primitive_reference
 from hasim.pacemaker.remote.router_node import find_router_node

@@ -14,7 +14,7 @@ from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, me
 from hasim.session import Session
 from hasim.session.errors import check_name
 from hasim.session.timeline import Timeline
-from hasim.views.history import add_lead_in, describe_outages, format_action, merge_outages
+from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20
 

@@ -15,7 +15,7 @@ from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.views.constraints import build_constraint_graph
 from hasim.views.labels import abbreviate_list
-from hasim.views.source import SchedulerSource, get_language
+from hasim.views.session_protocol import SchedulerSource, get_language
 
 MAX_CONSTRAINTS: Final = 36
 MAX_NAMES: Final = 6

@@ -36,7 +36,7 @@ from hasim.plotting._time_axis import (
 )
 from hasim.session import Session
 from hasim.session.timeline import ThresholdInterval, Timeline
-from hasim.views.history import build_failcount_series, describe_failcounts, describe_outages
+from hasim.views.timeline_series import build_failcount_series, describe_failcounts, describe_outages
 
 _Series = Mapping[tuple[str, str], Sequence[tuple[float, int]]]
 _LINE_STYLES = ("-", "--", ":", "-.")

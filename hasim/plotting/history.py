@@ -33,7 +33,7 @@ from hasim.plotting._time_axis import (
 )
 from hasim.session import Session
 from hasim.session.timeline import Timeline
-from hasim.views.history import PlacementSegment, build_placement_segments, describe_history
+from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
 
 LEAD_IN = 0.13
 """The room for the initial placement and its label, as a fraction of the elapsed time."""

@@ -18,7 +18,7 @@ from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import LEAD_IN, MAX_LABEL_WIDTH, plot_history
 from hasim.session import Session
 from hasim.session.timeline import Timeline
-from hasim.views.history import crop_to_recent
+from hasim.views.timeline_series import crop_to_recent
 
 _WIDTH = 7.2 * 72
 _PAD = 6.0

@@ -39,10 +39,10 @@ from hasim.plotting._placement_layout import (
 )
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ABSENT_STATES, NodeView, Selection
-from hasim.views.collect import ViewSource, build_cluster_view
+from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.palette import DARK
 from hasim.views.placement import build_placement_graph
-from hasim.views.source import get_language
+from hasim.views.session_protocol import get_language
 
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 140
 """In multiples of the font size."""

@@ -10,13 +10,13 @@ from matplotlib.patches import Rectangle
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
-from hasim.cib.values import natural_key
+from hasim.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
 from hasim.views.scores import ScoreMatrix, build_score_matrix
-from hasim.views.source import SchedulerSource, get_language
+from hasim.views.session_protocol import SchedulerSource, get_language
 
 MAX_RESOURCES: Final = 30
 MAX_NODES: Final = 16

@@ -7,13 +7,13 @@ from typing import Any, Final
 import networkx as nx
 from matplotlib.axes import Axes
 
-from hasim.cib.values import natural_key
+from hasim.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.views.labels import abbreviate_list
-from hasim.views.source import SchedulerSource, get_language
+from hasim.views.session_protocol import SchedulerSource, get_language
 from hasim.views.transition import build_transition_graph, bypass_action, simplify_transition
 
 MAX_BOXES: Final = 48

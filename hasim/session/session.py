@@ -20,7 +20,7 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import MutableCluster, World, cluster_status
 from hasim.pacemaker.cluster_status import ClusterStatus
 from hasim.pacemaker.event_text import describe_record
-from hasim.pacemaker.kill import index_resources
+from hasim.pacemaker.kill_commands import index_resources
 from hasim.session.dataframes import build_frame
 from hasim.session.errors import UnknownNameError, VerbError, check_name
 from hasim.session.fault_arguments import build_fault

@@ -43,7 +43,7 @@ _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 
 @dataclass(frozen=True, slots=True)
-class ResourceCatalog:
+class SampledConfiguration:
     """What sampling needs to know about a configuration.
 
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
@@ -67,7 +67,7 @@ class StateSample:
     """
 
     time: float = field(compare=False)
-    catalog: ResourceCatalog
+    catalog: SampledConfiguration
     roles: Mapping[tuple[str, str], str]
     fail_counts: Mapping[tuple[str, str], int]
     down: Mapping[str, str]
@@ -78,7 +78,7 @@ class StateSampler:
 
     def __init__(self) -> None:
         self._configuration: Element | None = None
-        self._catalog = ResourceCatalog()
+        self._catalog = SampledConfiguration()
         self._has_date_rules = False
         self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
         self._assessed: object = None
@@ -126,7 +126,7 @@ class StateSampler:
         self._configuration = section
         sections = (cib.resources, cib.rsc_defaults) if cib is not None else ()
         self._has_date_rules = any(child.tag == "date_expression" for section in sections for child in section.walk())
-        catalog = _read_catalog(cib, world) if cib is not None else ResourceCatalog()
+        catalog = _read_catalog(cib, world) if cib is not None else SampledConfiguration()
         if catalog != self._catalog:
             self._catalog, self._machines, self._assessed = catalog, {}, None
 
@@ -151,7 +151,7 @@ def _explain_outage(service: Service, served: ServiceState, activity: Mapping[st
     return "not promoted" if assess_service(replace(service, promoted=0), activity, ()).by else "not running"
 
 
-def _read_catalog(cib: Cib, world: World | MutableCluster) -> ResourceCatalog:
+def _read_catalog(cib: Cib, world: World | MutableCluster) -> SampledConfiguration:
     cluster = unpack_cached(cib, int(world.now), world.timezone)
     unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = {
@@ -187,7 +187,7 @@ def _read_catalog(cib: Cib, world: World | MutableCluster) -> ResourceCatalog:
             services.append(top.id)
             if members[0] not in enabled:
                 disabled.add(top.id)
-    return ResourceCatalog(
+    return SampledConfiguration(
         primitives=configured,
         parts=tuple(filter(None, parts.values())),
         resources=resources,

@@ -10,7 +10,7 @@ from typing import Any, Self
 from hasim.i18n import translate
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, unpack_cached
-from hasim.pacemaker.kill import build_kill_command, can_kill, find_kill_targets, index_resources
+from hasim.pacemaker.kill_commands import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.session.errors import VerbError, check_name
 from hasim.session.inputs import Action, FaultAction, RunAction, SessionError, SettleAction

@@ -19,7 +19,7 @@ from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
 from hasim.linux.reachability import ConnectFailure
-from hasim.linux.services.launch import set_runner
+from hasim.linux.services.exec_lines import set_runner
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
 from hasim.linux.shell.interpreter import ShellInterpreter
 from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, collect

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from hasim.cib import INFINITY, Element
 from hasim.cib.score import parse_score
-from hasim.cib.values import parse_boolean
-from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
+from hasim.cib.value_parsing import parse_boolean
+from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.ordering.configured import OrderKind, read_order_kind
 from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
 from hasim.pacemaker.scheduler.roles import Role
@@ -17,7 +17,7 @@ from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.tools.crmsh.formatter.clauses import FormatContext, format_rule
-from hasim.views.source import SchedulerSource, find_scheduler_input
+from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:
     import networkx as nx

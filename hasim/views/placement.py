@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.views.collect import ViewSource, build_cluster_view
+from hasim.views.cluster_builder import ViewSource, build_cluster_view
 
 if TYPE_CHECKING:
     import networkx as nx

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from hasim.views.source import SchedulerSource, find_scheduler_input
+from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.session import Session
 from hasim.views.labels import abbreviate_list
-from hasim.views.source import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
+from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
 
 if TYPE_CHECKING:
     import networkx as nx

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib.values import is_true, natural_key, parse_boolean, parse_integer
+from hasim.cib.value_parsing import is_true, natural_key, parse_boolean, parse_integer
 
 
 @pytest.mark.parametrize(("text", "expected"), [("TRUE", True), ("y", True), ("Off", False), ("0", False), ("2", None)])

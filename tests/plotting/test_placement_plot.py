@@ -10,7 +10,7 @@ from hasim.cib import INFINITY
 from hasim.i18n import LANGUAGES
 from hasim.plotting.placement import plot_placement
 from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
-from hasim.views.collect import ViewSource
+from hasim.views.cluster_builder import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story

@@ -4,7 +4,7 @@ import pytest
 from pandas.testing import assert_frame_equal
 
 from hasim import Session
-from hasim.lab.model.resource_choices import list_killable
+from hasim.lab.model.kill_and_move_targets import list_killable
 from hasim.pacemaker.http_client import find_client_outages
 from tests.support.input_strategies import start_session
 

@@ -4,7 +4,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import Decision
-from hasim.views.source import find_scheduler_input
+from hasim.views.session_protocol import find_scheduler_input
 from tests.support.sample_sessions import is_supported, recorded
 
 ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>

@@ -65,7 +65,7 @@ def recorded(name: str) -> Cib:
 
 def is_supported(cib: Cib) -> bool:
     """Return whether the scheduler supports this configuration."""
-    from hasim.views.source import find_scheduler_input
+    from hasim.views.session_protocol import find_scheduler_input
 
     try:
         scheduler_input = find_scheduler_input(cib)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
+from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 

@@ -8,7 +8,7 @@ from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story
 
 

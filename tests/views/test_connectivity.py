@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.session import Session
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.connectivity import find_broken_links, find_partitions, format_connectivity
 
 NAMES = [f"node{number}" for number in range(1, 8)]

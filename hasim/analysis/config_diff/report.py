@@ -30,7 +30,7 @@ HARMFUL: Final = (ChangeKind.WORSE, ChangeKind.ADDED)
 
 
 @dataclass(frozen=True, slots=True)
-class ExplainedChange:
+class ExplainedOutcomeChange:
     """A change with its cause and prevention, and the text of a session file that reproduces it."""
 
     change: OutcomeChange
@@ -52,7 +52,7 @@ def run_comparison(
         if options.save and session and change.kind in HARMFUL:
             file = f"{options.save}/{len(files) + 1:02}-{slugify_key(change.events[0].key)}.jsonl"
             files[file] = session
-        changes.append(ExplainedChange(change, *_diagnose(change, comparison, options.lang), session, file))
+        changes.append(ExplainedOutcomeChange(change, *_diagnose(change, comparison, options.lang), session, file))
     lang, both = options.lang, (("OLD", old), ("NEW", new))
     warnings = [f"{name}: {line}" for name, config in both for line in config.list_warnings(lang)]
     formatters = {
@@ -87,11 +87,11 @@ def _dump_session(change: OutcomeChange, comparison: ConfigComparison) -> str:
     )
 
 
-def _format_text(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str) -> str:
+def _format_text(comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str) -> str:
     return "\n".join(_iter_lines(comparison, changes, lang)) + "\n"
 
 
-def _iter_lines(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str) -> Iterator[str]:
+def _iter_lines(comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str) -> Iterator[str]:
     yield from wrap_text(_format_summary(comparison, lang))
     yield from wrap_text(translate("change.faults", lang, count=len(comparison.faults)))
     for relocation in comparison.relocations:
@@ -144,7 +144,7 @@ def _format_summary(comparison: ConfigComparison, lang: str) -> str:
     )
 
 
-def _format_change(explained: ExplainedChange, number: int, lang: str) -> Iterator[str]:
+def _format_change(explained: ExplainedOutcomeChange, number: int, lang: str) -> Iterator[str]:
     yield from format_item(
         number,
         [describe_change(explained.change, lang), *format_diagnosis(explained.cause, explained.prevention, lang)],
@@ -179,7 +179,9 @@ def _describe_outcome(tense: Literal["was", "is"], worst: WorstOutcome | None, l
     )
 
 
-def _format_json(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str, warnings: list[str]) -> str:
+def _format_json(
+    comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str, warnings: list[str]
+) -> str:
     data: dict[str, Any] = {"summary": _format_summary(comparison, lang)}
     for kind in ChangeKind:
         data[kind] = [_serialize_change(item, lang) for item in changes if item.change.kind is kind]
@@ -189,7 +191,7 @@ def _format_json(comparison: ConfigComparison, changes: list[ExplainedChange], l
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
-def _serialize_change(explained: ExplainedChange, lang: str) -> dict[str, Any]:
+def _serialize_change(explained: ExplainedOutcomeChange, lang: str) -> dict[str, Any]:
     change = explained.change
     return {
         "services": change.services,
@@ -210,7 +212,9 @@ def _serialize_outcome(worst: WorstOutcome | None) -> dict[str, Any] | None:
     return {"outcome": outcome.verdict, "nodes": outcome.nodes, "seconds": outcome.downtime, "twice": outcome.conflict}
 
 
-def _format_junit(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str, warnings: list[str]) -> str:
+def _format_junit(
+    comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str, warnings: list[str]
+) -> str:
     """Format one test case per fault and service of the new configuration; regressions fail."""
     worse = {
         (name, event): explained

@@ -31,7 +31,7 @@ location home {name} 100: {home}
 
 
 @dataclass(frozen=True, slots=True)
-class ExclusiveService:
+class FencingTaskParameters:
     """The service, its stop duration in seconds, its preferred node, and the nodes in power outlet order."""
 
     name: str
@@ -79,12 +79,12 @@ def _normalize(element: Element) -> NormalizedElement:
     return element.tag, attributes, frozenset(child for child in normalized if child[1] or child[2])
 
 
-def choose_service(number: int) -> ExclusiveService:
+def choose_service(number: int) -> FencingTaskParameters:
     """Choose the service for an exam number."""
     nodes = choose_variant(
         number, "protect: nodes", tuple(permutations(("alpha", "beta", "gamma", "delta", "sigma", "omega"), 3))
     )
-    return ExclusiveService(
+    return FencingTaskParameters(
         choose_variant(number, "protect: name", ("db", "ledger", "queue", "store", "orders")),
         choose_variant(number, "protect: sleep", range(12, 19)),
         choose_variant(number, "protect: home", nodes),

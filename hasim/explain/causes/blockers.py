@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.values import is_true, parse_boolean
+from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import find_deciding_attribute
@@ -16,7 +16,7 @@ from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.constraints import Colocation
-from hasim.pacemaker.scheduler.history.running import is_on_several
+from hasim.pacemaker.scheduler.history.mark_active import is_on_several
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.resource_attributes import parameters

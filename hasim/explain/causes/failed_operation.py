@@ -14,7 +14,7 @@ from hasim.explain.cause import Cause
 from hasim.explain.reason_text import NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
-from hasim.pacemaker.agents.prerequisites import read_prerequisites
+from hasim.pacemaker.agents.storage_prerequisites import read_prerequisites
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.node_criteria import failures
 from hasim.pacemaker.scheduler.resource import Primitive, Resource

@@ -10,7 +10,7 @@ from hasim.explain.scores import describe_score_cause
 from hasim.explain.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
 from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.history.running import is_on_several
+from hasim.pacemaker.scheduler.history.mark_active import is_on_several
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.node_criteria import failures
 from hasim.pacemaker.scheduler.resource import Primitive

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scores import ScoreIndex

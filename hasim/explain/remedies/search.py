@@ -20,7 +20,7 @@ from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable
 from hasim.i18n import translate
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
+from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster

@@ -18,7 +18,7 @@ from hasim.lab.widgets.cluster_view import ClusterAnimator, ShownAnimation
 from hasim.plotting.rendering import RenderedPlot, encode_figure, open_figure
 from hasim.session import Session
 from hasim.views.animation.serialize import serialize_view
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 
 PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.completion")
 """Modules that the first steps need, but not the first view."""

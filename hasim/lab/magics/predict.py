@@ -24,8 +24,8 @@ from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
-from hasim.views.configuration import list_primitives
 from hasim.views.palette import LIGHT
+from hasim.views.resource_hierarchy import list_primitives
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
 PREDICT_ENV_VAR = "HASIM_PREDICT"

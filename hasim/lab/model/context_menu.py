@@ -7,10 +7,10 @@ from functools import partial
 from hasim.cib import Cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.resource_choices import list_killable, list_movable
+from hasim.lab.model.kill_and_move_targets import list_killable, list_movable
 from hasim.linux.storage.disks import SHARED, get_parent_disk
 from hasim.views.cluster import Selection
-from hasim.views.configuration import list_primitives
+from hasim.views.resource_hierarchy import list_primitives
 
 
 @dataclass(frozen=True, slots=True)

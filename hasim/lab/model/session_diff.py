@@ -10,7 +10,7 @@ from hasim.session import Session
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crmsh.schema import CibSchema
 from hasim.views.cluster import ClusterView, NodeView, ResourceView, Selection
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.labels import format_fail_count
 
 

@@ -7,7 +7,7 @@ import ipywidgets as widgets
 from hasim.i18n import translate
 from hasim.lab.model import command_arguments
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.resource_choices import list_movable
+from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.user_actions import UserAction, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, set_options, update_traits
 from hasim.lab.widgets.equivalent_commands import CommandList

@@ -13,7 +13,7 @@ from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, updat
 from hasim.plotting.rendering import encode_figure, open_figure
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 
 CELL = "text-align:left;vertical-align:top;padding:2px 10px 2px 0"
 

@@ -16,9 +16,9 @@ from hasim.lab.panels.explanation import render_breakdown
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
 from hasim.session import Session
-from hasim.views.configuration import list_primitives
 from hasim.views.labels import format_fail_count
 from hasim.views.palette import LIGHT
+from hasim.views.resource_hierarchy import list_primitives
 
 COUNTS = ("0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "INFINITY")
 RIGHT, WRONG = LIGHT.ok, LIGHT.error

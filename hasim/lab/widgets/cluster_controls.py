@@ -8,7 +8,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.resource_choices import list_killable, list_movable
+from hasim.lab.model.kill_and_move_targets import list_killable, list_movable
 from hasim.lab.widgets.base import ClickHandler, create_button, update_traits
 
 

@@ -23,10 +23,10 @@ from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
 from hasim.views.animation.serialize import describe_outage
-from hasim.views.assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
 from hasim.views.cluster import ClusterView
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import DARK, LIGHT
+from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
 
 if TYPE_CHECKING:
     from hasim.session.timeline import Timeline

@@ -98,7 +98,7 @@ REFRESH_INTERVAL: Final = 0.3
 """The minimum number of seconds between progress updates."""
 
 
-class SearchActions(Protocol):
+class SearchButtonCallbacks(Protocol):
     """What the buttons of the box do."""
 
     replay_branch: str
@@ -127,7 +127,7 @@ class _FindingRow:
 class SearchResultsBox:
     """Shows a search. During a replay, it shows only that finding and the Back button."""
 
-    def __init__(self, controller: BoardController, control: SearchActions, search: BackgroundSearch) -> None:
+    def __init__(self, controller: BoardController, control: SearchButtonCallbacks, search: BackgroundSearch) -> None:
         self._controller, self.lang = controller, controller.lang
         self._control, self._search = control, search
         self._rows: dict[object, _FindingRow] = {}

@@ -11,12 +11,12 @@ from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.resource_choices import choose_resource, find_kill_node, list_movable
+from hasim.lab.model.kill_and_move_targets import choose_resource, find_kill_node, list_movable
 from hasim.lab.widgets.base import ObservingView, create_button, update_traits
 from hasim.session import SessionError
 from hasim.session.verbs import read_resources
 from hasim.views.palette import LIGHT
-from hasim.views.source import find_scheduler_input
+from hasim.views.session_protocol import find_scheduler_input
 
 
 class Toolbar(ObservingView):

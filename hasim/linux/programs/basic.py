@@ -7,9 +7,16 @@ from decimal import Decimal, InvalidOperation
 
 from hasim.cib import Unsupported
 from hasim.linux.execution_budget import measure_format, spend
-from hasim.linux.programs.command import CommandUsageError, command, getopt, parse_integer, resolve_operand, split_lines
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.printf import unescape
+from hasim.linux.programs.program_base import (
+    CommandUsageError,
+    command,
+    getopt,
+    parse_integer,
+    resolve_operand,
+    split_lines,
+)
 from hasim.linux.programs.registry import lookup
 from hasim.linux.shell.state import CommandStreams, InputStream
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command
 from hasim.linux.shell.conditions import BINARY, UNARY, NotAnIntegerError, evaluate_binary, evaluate_unary
 
 

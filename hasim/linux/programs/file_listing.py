@@ -7,7 +7,8 @@ import sys
 from collections.abc import Callable
 
 from hasim.linux.filesystem import FileEntry, FileType, normalize_path
-from hasim.linux.programs.command import (
+from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
     CommandUsageError,
     ParsedOptions,
     command,
@@ -16,7 +17,6 @@ from hasim.linux.programs.command import (
     read_inputs,
     resolve_operand,
 )
-from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.shell import globbing
 from hasim.linux.time_formats import MONTHS, to_local_time
 

@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType, normalize_path
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 
 
 def _quote_name(name: str) -> str:

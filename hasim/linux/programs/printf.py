@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 from hasim.linux.execution_budget import measure_format, spend
-from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "f": "\f", "v": "\v", "\\": "\\", "e": "\x1b",
             '"': '"'}  # fmt: skip

@@ -16,7 +16,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import on
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish, spawn
 from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, is_allowed, parse
-from hasim.linux.services.launch import LaunchRequest, LaunchResult, daemon
+from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.linux.time_formats import DAYS, MONTHS, to_local_time
 
 if TYPE_CHECKING:

@@ -2,7 +2,7 @@
 
 A request queues jobs for a unit and its dependencies. Each job runs once the jobs ordered before it have
 finished,
-and drives the state machine in :mod:`hasim.linux.services.lifecycle`.
+and drives the state machine in :mod:`hasim.linux.services.unit_state_machine`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine, SystemdJob, UnitState
 from hasim.linux.mutable_world import on
 from hasim.linux.process import ExitStatus, Process
-from hasim.linux.services import lifecycle
+from hasim.linux.services import unit_state_machine
 from hasim.linux.services.unitfile import UnitFile, list_boot_units, read_unit
 
 if TYPE_CHECKING:
@@ -279,16 +279,16 @@ def _run(stage: MutableWorld, node: str, name: str, job: SystemdJob) -> None:
     state = get_state(machine, name)
     if job.kind == "start" and _lacks_requirement(machine, name):
         _end_job(stage, node, name, "dependency")
-        lifecycle.log_message(stage, node, f"Dependency failed for {machine.loaded[name].description}.")
+        unit_state_machine.log_message(stage, node, f"Dependency failed for {machine.loaded[name].description}.")
         return
     stage.machines[node] = replace(machine, jobs={**machine.jobs, name: replace(job, running=True)})
     if job.kind == "start":
         if state.active != "active":
-            lifecycle.begin_start(stage, node, machine.loaded[name])
+            unit_state_machine.begin_start(stage, node, machine.loaded[name])
     elif state.active == "active" or (state.active == "activating" and state.sub != "auto-restart"):
-        lifecycle.begin_stop(stage, node, machine.loaded[name])
+        unit_state_machine.begin_stop(stage, node, machine.loaded[name])
     elif state.active != "deactivating":
-        lifecycle.cancel_restart(stage, node, name)
+        unit_state_machine.cancel_restart(stage, node, name)
     _update_job(stage, node, name)
 
 
@@ -352,7 +352,7 @@ def _advance_jobs(stage: MutableWorld, node: str, name: str) -> None:
 def _on_process_ready(stage: MutableWorld, event: ScheduledEvent[ProcessReady]) -> None:
     process = stage.machines[event.node].find_process(event.data.pid)
     if process is not None and process.unit:
-        lifecycle.mark_ready(stage, event.node, process)
+        unit_state_machine.mark_ready(stage, event.node, process)
         _advance_jobs(stage, event.node, process.unit)
 
 
@@ -360,7 +360,7 @@ def _on_process_ready(stage: MutableWorld, event: ScheduledEvent[ProcessReady]) 
 def _on_process_exit(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
     process: Process = event.data.process
     outcome: ExitStatus = event.data.outcome
-    if process.unit and lifecycle.handle_process_exit(stage, event.node, process, outcome):
+    if process.unit and unit_state_machine.handle_process_exit(stage, event.node, process, outcome):
         _stop_bound(stage, event.node, process.unit)
         _advance_jobs(stage, event.node, process.unit)
 
@@ -377,7 +377,7 @@ def _stop_bound(stage: MutableWorld, node: str, name: str) -> None:
 @on(UnitTimeout)
 def _on_timeout(stage: MutableWorld, event: ScheduledEvent[UnitTimeout]) -> None:
     name = event.data.unit
-    lifecycle.handle_timeout(stage, event.node, stage.machines[event.node].loaded[name])
+    unit_state_machine.handle_timeout(stage, event.node, stage.machines[event.node].loaded[name])
     _advance_jobs(stage, event.node, name)
 
 
@@ -385,5 +385,5 @@ def _on_timeout(stage: MutableWorld, event: ScheduledEvent[UnitTimeout]) -> None
 def _on_restart_due(stage: MutableWorld, event: ScheduledEvent[UnitRestartDue]) -> None:
     """Restart a unit and its dependents after RestartSec."""
     name = event.data.unit
-    lifecycle.cancel_restart(stage, event.node, name)
+    unit_state_machine.cancel_restart(stage, event.node, name)
     restart(stage, event.node, name)

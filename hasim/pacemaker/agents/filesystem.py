@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine

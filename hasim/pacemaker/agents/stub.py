@@ -2,7 +2,7 @@
 
 It starts, stops, monitors, promotes and migrates a process named after the agent. The requirements of the real
 program (files, data, a license) are assumed to be met, except for storage that other resources provide (see
-:mod:`~hasim.pacemaker.agents.prerequisites`). It therefore fails only without that storage or if its process is
+:mod:`~hasim.pacemaker.agents.storage_prerequisites`). It therefore fails only without that storage or if its process is
 killed. Promotion scores come from the imported status if there is one, and are fixed otherwise.
 """
 
@@ -13,14 +13,14 @@ from collections.abc import Mapping
 from hasim.cib import Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.libvirt import MOVED
 from hasim.linux.machine import Machine
 from hasim.linux.process import Process, kill, spawn
 from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
-from hasim.pacemaker.agents.prerequisites import check_prerequisites, find_dependent_processes
+from hasim.pacemaker.agents.storage_prerequisites import check_prerequisites, find_dependent_processes
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.remote.guest import INSIDE, read_container_spec, read_guest_spec
 from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux import libvirt
 from hasim.linux.libvirt import DomainError, find_process, parse_disks, parse_name
 from hasim.linux.machine import Machine

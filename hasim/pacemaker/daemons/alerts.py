@@ -11,10 +11,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.services.launch import EXEC_FAILED, run_command
+from hasim.linux.services.exec_lines import EXEC_FAILED, run_command
 from hasim.linux.time_formats import to_local_time
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.events import ProcessEnded
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 
 from hasim.cib import Dialect
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted, ProcessTimer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on

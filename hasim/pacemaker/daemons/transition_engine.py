@@ -14,7 +14,7 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.time_formats import get_timezone

@@ -5,6 +5,6 @@
 * :mod:`~hasim.pacemaker.fencing.devices`: the configured fence devices, their targets, and which node uses which
 * :mod:`~hasim.pacemaker.fencing.state`: the fencer's in-memory state
 * :mod:`~hasim.pacemaker.fencing.operation`: a fencing operation from its request to its result
-* :mod:`~hasim.pacemaker.fencing.transition`: how the DC requests fencing, and how it uses the result
+* :mod:`~hasim.pacemaker.fencing.fence_action`: how the DC requests fencing, and how it uses the result
 * :mod:`~hasim.pacemaker.fencing.daemon`: the fencer as a process
 """

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
 from hasim.cib.duration import parse_duration
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.power import power_on
 from hasim.linux.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.pacemaker import events

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.reachability import connect
 
 if TYPE_CHECKING:

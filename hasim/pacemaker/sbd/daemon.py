@@ -11,7 +11,7 @@ from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.log import syslog
 from hasim.linux.mutable_world import on
 from hasim.linux.process import TERM, finish, spawn
-from hasim.linux.services.launch import LaunchRequest, LaunchResult, daemon
+from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import update_stack

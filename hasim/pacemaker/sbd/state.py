@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.kernel_modules import WATCHDOG

@@ -26,7 +26,7 @@ from hasim.pacemaker.scheduler.ordering.configured import order_anti_colocated, 
 from hasim.pacemaker.scheduler.ordering.implicit import order_internally
 from hasim.pacemaker.scheduler.ordering.interleave import adapt_to_no_node
 from hasim.pacemaker.scheduler.ordering.remote import order_remote_actions
-from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
+from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import ScoreRecord
 from hasim.pacemaker.scheduler.summary import TransitionSummary, summarize

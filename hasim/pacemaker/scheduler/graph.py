@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.actions.notify import send_notifications
 from hasim.pacemaker.scheduler.actions.operation_meta import action_meta, operation_parameters
 from hasim.pacemaker.scheduler.actions.remote_connection import find_router_node
 from hasim.pacemaker.scheduler.history.parameter_changes import container_host
-from hasim.pacemaker.scheduler.ordering.inputs import is_eligible, is_input
+from hasim.pacemaker.scheduler.ordering.graph_inputs import is_eligible, is_input
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import MultipleActive, Requires, Role
 from hasim.pacemaker.scheduler.scores import ScoreTable

@@ -14,7 +14,7 @@ from hasim.cib.element import Element
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY
 from hasim.cib.status import HistoryEntry
-from hasim.cib.values import natural_key
+from hasim.cib.value_parsing import natural_key
 from hasim.pacemaker.scheduler.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason

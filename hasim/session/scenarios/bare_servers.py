@@ -10,7 +10,7 @@ from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.fencing.hardware import list_hardware_hosts
 from hasim.pacemaker.sbd.disk import STORAGES, create_shared_disks
 from hasim.pacemaker.world import World
-from hasim.session.scenarios.options import GATEWAY, QNETD_ADDRESS, ScenarioOptions, register_scenario
+from hasim.session.scenarios.header_validation import GATEWAY, QNETD_ADDRESS, ScenarioOptions, register_scenario
 
 
 def build_machines(options: ScenarioOptions) -> dict[str, Machine]:

@@ -22,8 +22,8 @@ from hasim.linux.services.unitfile import VENDOR, normalize_unit_name
 from hasim.pacemaker.daemon_state import NodeDaemonStates
 from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import World
+from hasim.session.scenarios.header_validation import ScenarioOptions, register_scenario
 from hasim.session.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
-from hasim.session.scenarios.options import ScenarioOptions, register_scenario
 from hasim.session.scenarios.restore_status import find_recorded_dc, restore_status, unpack_recorded_status
 from hasim.session.scenarios.running_cluster import apply_initial_config, start_cluster
 from hasim.session.scenarios.sbd import infer_sbd_setup

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.status import HistoryEntry
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.power import power_off, shut_down
 from hasim.pacemaker.agents import NOT_INSTALLED, NOT_RUNNING, ActionPending, AgentCall, find_agent
 from hasim.pacemaker.corosync.totem import set_expected_votes

@@ -11,7 +11,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
 from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
-from hasim.pacemaker.agents import all as every_agent
+from hasim.pacemaker.agents import import_all as every_agent
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.election import put_property
@@ -21,7 +21,7 @@ from hasim.pacemaker.unsupported import reject_unsupported
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.scenarios.bare_servers import build_machines, build_world
 from hasim.session.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
-from hasim.session.scenarios.options import ScenarioOptions, register_scenario
+from hasim.session.scenarios.header_validation import ScenarioOptions, register_scenario
 from hasim.session.scenarios.sbd import SbdSetup, enable_sbd
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load

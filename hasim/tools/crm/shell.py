@@ -10,7 +10,7 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
-from hasim.tools.crm.console import Console
+from hasim.tools.crm.message_writer import CrmMessageWriter
 from hasim.tools.crm.preferences import Preferences
 from hasim.tools.crmsh.diagnostics import DiagnosticList
 from hasim.tools.crmsh.draft_cib import DraftCib
@@ -22,7 +22,7 @@ from hasim.tools.shadow_cib import open_shadow
 
 
 @dataclass
-class ScratchStatus:
+class EditableCibStatus:
     """A copy of the CIB whose status can be changed, its origin (``live``, a shadow or a file), and the changes."""
 
     origin: str = ""
@@ -52,10 +52,10 @@ class CrmShell:
         self.shadow = ""
         """The shadow configuration in use, empty for none."""
         self.shadow_is_temporary = False
-        self.scratch_status = ScratchStatus()
+        self.scratch_status = EditableCibStatus()
         self.report: object = None
         """The `HistoryState`, or None before the ``history`` level is used."""
-        self.console = Console(context)
+        self.console = CrmMessageWriter(context)
         self.preferences = Preferences()
         self.stack = [root]
         self._mark = 1

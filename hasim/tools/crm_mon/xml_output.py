@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.cib.xml import escape_like_pacemaker
 from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
 from hasim.pacemaker.scheduler.model import FailedOperation, Node, Primitive

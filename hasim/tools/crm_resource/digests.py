@@ -5,12 +5,12 @@ from __future__ import annotations
 from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
+from hasim.pacemaker.scheduler.configured_operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Node, Primitive
-from hasim.pacemaker.scheduler.operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides
 from hasim.tools.hash_order import sort_in_hash_order

@@ -9,8 +9,8 @@ from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 from hasim.pacemaker.daemons.election import BUILDS
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.actions.action import Action
+from hasim.pacemaker.scheduler.configured_operations import operation_options
 from hasim.pacemaker.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
-from hasim.pacemaker.scheduler.operations import operation_options
 from hasim.pacemaker.simulate.transition import simulate_transition
 from hasim.tools.crm_resource.invocation import NO_OBJECT, Invocation, ToolError
 from hasim.tools.crm_resource.move import ban_silently, clear_silently

@@ -13,9 +13,9 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
 from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent
 from hasim.pacemaker.daemon_state import OperationRequest
+from hasim.pacemaker.scheduler.configured_operations import operation_options
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Primitive, Resource
-from hasim.pacemaker.scheduler.operations import operation_options
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.unsupported import get_agent_path
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, parse_overrides

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from hasim.cib import Cib, CibError, Element, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.dates import parse_date
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.scheduler.decide import Decision, decide
 from hasim.pacemaker.scheduler.resource import Primitive

@@ -10,7 +10,7 @@ from functools import cache
 
 from hasim.cib import Element
 from hasim.pacemaker.agents import ResourceAgent
-from hasim.pacemaker.agents.all import list_agents
+from hasim.pacemaker.agents.import_all import list_agents
 from hasim.tools.crmsh.agent_data import AGENTS
 
 FENCING_PARAMETERS = (

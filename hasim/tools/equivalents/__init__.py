@@ -6,8 +6,8 @@ from collections.abc import Mapping
 
 from hasim.cib import Cib
 from hasim.tools.equivalents.command_generator import CommandGenerator
+from hasim.tools.equivalents.config_equivalence import is_equivalent_config
 from hasim.tools.equivalents.diff import diff_configurations
-from hasim.tools.equivalents.equivalence import is_equivalent_config
 from hasim.tools.equivalents.language import CommandLanguage, ShellCommand
 from hasim.tools.equivalents.runtime_commands import translate_runtime_command
 

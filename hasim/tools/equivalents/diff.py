@@ -24,7 +24,7 @@ from hasim.tools.equivalents.changes import (
     OperationChange,
     SectionReplacement,
 )
-from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain, normalize_config
+from hasim.tools.equivalents.config_equivalence import SET_TAGS, is_plain, normalize_config
 
 _VALUE_SECTIONS = {
     "crm_config": AttributeKind.PROPERTY,

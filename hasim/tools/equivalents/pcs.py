@@ -17,7 +17,7 @@ from hasim.tools.equivalents.changes import (
     OperationChange,
     SectionReplacement,
 )
-from hasim.tools.equivalents.equivalence import is_default_meta_value
+from hasim.tools.equivalents.config_equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 from hasim.tools.equivalents.low_level import get_node_name, match_move_or_ban

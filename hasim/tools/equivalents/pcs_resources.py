@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib import Element
 from hasim.tools.crmsh.agents import AgentMetadata, get_resource_agent
-from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain
+from hasim.tools.equivalents.config_equivalence import SET_TAGS, is_plain
 from hasim.tools.equivalents.language import ShellCommand, make_command
 
 

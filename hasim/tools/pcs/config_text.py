@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from hasim.cib import Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.constraint.config_text import State, format_set_rule
 from hasim.tools.pcs.lookup import list_members
 from hasim.tools.pcs.quoting import format_pairs

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from hasim.cib import INFINITY
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.model import Location, Node, NodeScore, Role, Ticket, WorkingSet
 from hasim.tools.hash_order import sort_in_hash_order
 from hasim.tools.status_format.display_options import DisplayOptions

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import HistoryEntry
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.model import FailedOperation, WorkingSet
 from hasim.tools.status_format.display_options import DisplayOptions
 from hasim.tools.status_format.labels import describe_agent_exit, describe_execution_status, format_duration

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Element, HistoryEntry
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
 from hasim.pacemaker.scheduler.history.sorting import compare_age, merge_sort
 from hasim.pacemaker.scheduler.model import Group, Node, Primitive, Resource, ResourceHistory, WorkingSet

@@ -11,8 +11,8 @@ from hasim.i18n import format_list, translate
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.views.cluster import ADDRESS, CLONE, FENCE
-from hasim.views.collect import build_cluster_view
-from hasim.views.configuration import list_primitives
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.resource_hierarchy import list_primitives
 
 MAX_NAMES: Final = 4
 """Longer lists of names are replaced by their count."""

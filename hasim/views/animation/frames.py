@@ -27,7 +27,7 @@ from hasim.views.animation.captions import (
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.animation.summary import EndpointViews, join_clauses, locate_resources, reconcile_start, summarize
 from hasim.views.cluster import ClusterView, InstanceView
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 
 MAX_KEYFRAMES: Final = 8
 MINOR_MERGE_MS: Final = 300

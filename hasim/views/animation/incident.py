@@ -21,7 +21,7 @@ from hasim.views.animation.frames import AnimationFrame, estimate_reading_time
 from hasim.views.animation.input_captions import caption_config_changes
 from hasim.views.animation.summary import join_clauses
 from hasim.views.cluster import MEMBER_STATES, ClusterView
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 
 MAX_EXPLANATIONS: Final = 3
 """The maximum number of explanations per transition. Resources that move together share one."""

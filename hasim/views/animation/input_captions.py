@@ -19,7 +19,7 @@ from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import CAUSE, Caption
-from hasim.views.configuration import CONTAINERS
+from hasim.views.resource_hierarchy import CONTAINERS
 
 MAX_DESCRIBED_CHANGES: Final = 3
 """More configuration changes than this are reported only as a count."""

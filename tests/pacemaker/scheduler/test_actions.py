@@ -19,7 +19,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
 from hasim.pacemaker.scheduler.actions.plan import clear, set_reason
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.ordering.inputs import is_eligible
+from hasim.pacemaker.scheduler.ordering.graph_inputs import is_eligible
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.operations import on_fail, operation_options
+from hasim.pacemaker.scheduler.configured_operations import on_fail, operation_options
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import OnFail, Requires, Role

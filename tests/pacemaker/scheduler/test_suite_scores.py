@@ -9,7 +9,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.dates import parse_date
-from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
+from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
 from hasim.pacemaker.scheduler.scores import sum_of
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet

@@ -5,7 +5,7 @@ import re
 
 from hasim.session import Session
 from hasim.views.animation import ClusterAnimation, build_animation
-from hasim.views.collect import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view
 from tests.support.input_strategies import Data
 
 MAX_FRAMES, MAX_DURATION_MS = 8, 10_000

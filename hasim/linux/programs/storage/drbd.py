@@ -13,8 +13,8 @@ from hasim.linux import drbd
 from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY, DrbdReplica
 from hasim.linux.fast_replace import replace
 from hasim.linux.mount_table import list_mounts, with_device
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 
 _FAILED = 17
 """The exit status for a change that the device refuses."""

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
 from hasim.linux.mount_table import MountEntry, find_mount, is_block_device, is_local, list_mounts, list_submounts
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.storage import mounting
 from hasim.linux.storage.device_paths import (
     can_reach,

@@ -10,8 +10,8 @@ from collections.abc import Callable, Sequence
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mount_table import is_block_device
-from hasim.linux.programs.command import ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import ParsedOptions, command, getopt
 from hasim.linux.programs.storage.lvm_reports import REPORTS
 from hasim.linux.storage import device_paths
 from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Volume, VolumeGroup, list_partitions

@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import ParsedOptions, command, getopt
 from hasim.linux.storage.device_paths import can_reach, list_reachable_groups
 from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, VolumeGroup, count_extents, get_size
 from hasim.linux.storage.lvm import LvmError, format_foreign_error, get_group, is_active, is_foreign, is_open

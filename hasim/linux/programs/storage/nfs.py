@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.reachability import find_machine, resolve
 from hasim.linux.storage.nfs import NfsExport, export, is_serving, list_exports, set_exports, unexport
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.linux.process import HUP, SIGNALS, TERM, WINCH, kill
-from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command
 from hasim.linux.services import httpd, systemd
 from hasim.linux.services.apache_config import ApacheConfigError
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.reachability import ConnectFailure, http_get, resolve
 from hasim.linux.services.httpd import HttpResponse
 

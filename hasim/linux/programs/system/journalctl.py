@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, split_lines
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, split_lines
 from hasim.linux.programs.system.timespec import parse_log_time, parse_timespec
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import UnitFile, normalize_unit_name

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.log import syslog
-from hasim.linux.programs.command import command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import command, getopt
 
 SPOOL = "/var/spool/mail"
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.linux.kernel_modules import KNOWN, list_boot_modules, with_modules
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 
 
 @command("modprobe")

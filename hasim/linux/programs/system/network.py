@@ -9,8 +9,8 @@ from hasim.linux.events import NetworkChanged
 from hasim.linux.execution_budget import spend
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import InterfaceAddress, NetworkInterface
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, parse_integer
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, parse_integer
 from hasim.linux.reachability import can_ping, find_machine, get_source_address, is_address, resolve
 
 BRIEF = {"br", "brief"}

@@ -11,8 +11,8 @@ from hashlib import md5
 from hasim.cib import Unsupported
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import NetworkInterface
-from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command
 from hasim.linux.programs.system.network import set_interface
 
 _PATH = "/org/freedesktop/NetworkManager"

@@ -9,8 +9,8 @@ from hasim.cib import Unsupported
 from hasim.linux import postgres
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.process import TERM, kill, spawn
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.reachability import find_machine, resolve
 
 HOME = "/var/lib/pgsql"

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from hasim.linux.process import SIGNALS, TERM, Process
 from hasim.linux.process import kill as send
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.time_formats import to_local_time
 
 _NAMES = {number: name for name, number in SIGNALS.items()}

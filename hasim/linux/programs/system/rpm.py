@@ -6,8 +6,8 @@ from hasim.linux.filesystem import normalize_path
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.manager import RpmPackage
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.services import systemd
 
 _LONG = (

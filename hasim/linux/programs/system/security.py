@@ -6,8 +6,8 @@ from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.firewall import SERVICES, ZONE, format_zone_file, read_permanent_rules
 from hasim.linux.machine import SELinuxMode
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 
 
 @command("getenforce")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem, FileType, normalize_path
-from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.reachability import SSH, ConnectFailure, connect_ssh, resolve
 from hasim.linux.shell.state import CommandStreams, InputStream
 

@@ -7,8 +7,8 @@ import re
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.filesystem import FileType, normalize_path
 from hasim.linux.log import syslog
-from hasim.linux.programs.command import CommandUsageError, command, getopt, split_lines
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt, split_lines
 from hasim.linux.time_formats import DAYS, MONTHS, format_date, to_local_time
 
 

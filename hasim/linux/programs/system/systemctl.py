@@ -8,11 +8,11 @@ from hasim.linux import power
 from hasim.linux.filesystem import FileType
 from hasim.linux.power import power_off, power_reset, shut_down
 from hasim.linux.process import TERM, kill
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.system.unit_status import print_status
 from hasim.linux.services import systemd, unitfile
-from hasim.linux.services.launch import run_command
+from hasim.linux.services.exec_lines import run_command
 
 _NO_PERMISSION = 4
 """The exit status for a request that a unit's own file forbids."""

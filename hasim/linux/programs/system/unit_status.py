@@ -9,7 +9,7 @@ from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.system.journalctl import filter_unit_lines
 from hasim.linux.services import systemd
-from hasim.linux.services.lifecycle import get_signal_name, get_status_name
+from hasim.linux.services.unit_state_machine import get_signal_name, get_status_name
 from hasim.linux.services.unitfile import UnitFile, get_enablement
 from hasim.linux.time_formats import format_systemd_time
 

@@ -9,8 +9,8 @@ from hasim.linux import libvirt
 from hasim.linux.events import DomainShutdownDue
 from hasim.linux.libvirt import DEFINED, DomainError, find_process, get_definition
 from hasim.linux.process import CONT, STOP, kill
-from hasim.linux.programs.command import command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import command, getopt
 
 Verb = Callable[[MachineContext, Sequence[str], frozenset[str]], None]
 _URI = "qemu:///system"

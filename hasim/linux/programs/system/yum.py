@@ -8,8 +8,8 @@ from fnmatch import fnmatchcase
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.manager import InstallTransaction, MissingDependencyError, RpmPackage
-from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.services import systemd
 
 _WIDTH = 80

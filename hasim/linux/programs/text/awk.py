@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import CommandUsageError, command, getopt, read, resolve_operand, split_lines
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt, read, resolve_operand, split_lines
 from hasim.linux.programs.text.awk_parser import AwkRule, parse_program
 from hasim.linux.programs.text.awk_runtime import AwkRuntime, NextRecord, ProgramExit
 from hasim.linux.programs.text.awk_values import AwkError, InputText, is_true

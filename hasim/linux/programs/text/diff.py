@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.programs.command import (
+from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
     CommandUsageError,
     ParsedOptions,
     command,
@@ -13,7 +14,6 @@ from hasim.linux.programs.command import (
     resolve_operand,
     split_lines,
 )
-from hasim.linux.programs.machine_context import MachineContext
 
 _CONTEXT = 3
 

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from functools import cmp_to_key
 
 from hasim.linux.execution_budget import spend
-from hasim.linux.programs.command import (
+from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
     CommandUsageError,
     ParsedOptions,
     command,
@@ -17,7 +18,6 @@ from hasim.linux.programs.command import (
     resolve_operand,
     split_lines,
 )
-from hasim.linux.programs.machine_context import MachineContext
 
 
 @command("cat")

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex, compile_regex
-from hasim.linux.programs.command import (
+from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
     CommandUsageError,
     ParsedOptions,
     command,
@@ -16,7 +17,6 @@ from hasim.linux.programs.command import (
     resolve_operand,
     split_lines,
 )
-from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.shell import globbing
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from hasim.cib import Unsupported
 from hasim.linux.execution_budget import spend
 from hasim.linux.posix_regex import PosixRegex, RegexMatch
-from hasim.linux.programs.command import CommandUsageError, command, getopt, read_inputs, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, command, getopt, read_inputs, resolve_operand
 from hasim.linux.programs.text.sed_parser import SedAddress, SedCommand, SedError, parse_script
 
 _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file=")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, Process, kill, spawn
 from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent

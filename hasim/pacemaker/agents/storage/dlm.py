@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, find_pids, kill, spawn
 from hasim.linux.storage.lvm import CONFIGURATION, get_locks, read_setting

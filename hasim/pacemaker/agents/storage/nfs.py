@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import MountEntry, add_mount, find_mount, remove_mount

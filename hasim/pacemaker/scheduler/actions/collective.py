@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.cib.score import INFINITY
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.pacemaker.scheduler.actions.notify import CloneNotifications, create_notifications
 from hasim.pacemaker.scheduler.actions.primitive import create_primitive_actions

@@ -8,17 +8,17 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import TYPE_CHECKING
 
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.actions.action import operation_key
 from hasim.pacemaker.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
 from hasim.pacemaker.scheduler.actions.plan import set_reason
 from hasim.pacemaker.scheduler.actions.recurring import cancel_action
 from hasim.pacemaker.scheduler.actions.requested import clear_failcount
 from hasim.pacemaker.scheduler.actions.unfencing import trigger_unfencing
+from hasim.pacemaker.scheduler.configured_operations import find_operation
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.history.parameter_changes import is_addressed_by_host, operation_parameters
-from hasim.pacemaker.scheduler.operations import find_operation
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 

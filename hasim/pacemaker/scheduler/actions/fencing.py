@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration, to_seconds
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.actions.action import connect, operation_key
 from hasim.pacemaker.scheduler.actions.flags import (
     FIRST_IMPLIES_THEN,

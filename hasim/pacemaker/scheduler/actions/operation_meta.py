@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from hasim.cib.dates import parse_date
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING
 from hasim.pacemaker.scheduler.actions.action import Action, PendingOrdering, operation_key
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.pacemaker.scheduler.actions.migration import add_migration_orderings
+from hasim.pacemaker.scheduler.configured_operations import find_operation
 from hasim.pacemaker.scheduler.history.parameter_changes import device_digests
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.operations import find_operation
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Requires, Role

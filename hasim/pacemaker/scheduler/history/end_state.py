@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.pacemaker.scheduler.ban_scores import ban
 from hasim.pacemaker.scheduler.history.evaluation import HistoryState
-from hasim.pacemaker.scheduler.history.running import add_running
+from hasim.pacemaker.scheduler.history.mark_active import add_running
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role

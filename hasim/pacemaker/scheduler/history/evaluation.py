@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 
 from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
+from hasim.pacemaker.scheduler.configured_operations import on_fail, role_after_failure
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.history.migrations import after_failed_migration, after_migrate_to
 from hasim.pacemaker.scheduler.history.parameter_changes import definition_changed
@@ -24,7 +25,6 @@ from hasim.pacemaker.scheduler.history.result_codes import (
 )
 from hasim.pacemaker.scheduler.history.sorting import find_active_range
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.operations import on_fail, role_after_failure
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role

@@ -13,7 +13,7 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
 from hasim.cib.score import add, parse_score
 from hasim.cib.status import HistoryEntry
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive, Resource

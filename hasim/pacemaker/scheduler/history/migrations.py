@@ -8,7 +8,7 @@ Corresponds to `unpack_migrate_to_success` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.status import HistoryEntry
-from hasim.pacemaker.scheduler.history.running import add_running
+from hasim.pacemaker.scheduler.history.mark_active import add_running
 from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.status import HistoryEntry
+from hasim.pacemaker.scheduler.configured_operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 

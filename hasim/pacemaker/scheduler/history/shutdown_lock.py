@@ -6,7 +6,7 @@ Corresponds to `unpack_shutdown_lock` and `pcmk__primitive_shutdown_lock` in Pac
 from __future__ import annotations
 
 from hasim.cib.element import Element
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.ban_scores import ban
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Group, Primitive, Resource

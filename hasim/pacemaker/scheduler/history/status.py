@@ -11,7 +11,7 @@ from dataclasses import replace
 from hasim.cib.element import Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.status import HistoryEntry
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.history.end_state import finalize_state
 from hasim.pacemaker.scheduler.history.evaluation import HistoryState, read_operation

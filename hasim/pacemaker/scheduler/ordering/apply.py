@@ -29,7 +29,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     RUNNABLE,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.pacemaker.scheduler.ordering.inputs import is_input
+from hasim.pacemaker.scheduler.ordering.graph_inputs import is_input
 from hasim.pacemaker.scheduler.ordering.interleave import find_interleave_partner
 from hasim.pacemaker.scheduler.ordering.update import ActionUpdater
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource

@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from hasim.cib.score import parse_score
-from hasim.cib.values import is_true, parse_boolean, parse_integer
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.actions.action import Action, operation_key
 from hasim.pacemaker.scheduler.actions.flags import (
     ASYMMETRIC,
@@ -25,7 +25,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.pacemaker.scheduler.lookup import find_resource, resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.constraint_targets import find_resource, resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Clone, Resource
 from hasim.pacemaker.scheduler.roles import Role
 

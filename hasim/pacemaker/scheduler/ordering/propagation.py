@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.actions.action import Action, OrderingEdge, connect
 from hasim.pacemaker.scheduler.actions.collective_flags import action_flags, task_of_instance
 from hasim.pacemaker.scheduler.actions.flags import (

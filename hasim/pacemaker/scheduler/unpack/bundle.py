@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.cib.score import INFINITY
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.remote import add_remote_node
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Replica, Resource

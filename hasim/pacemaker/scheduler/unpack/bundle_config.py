@@ -14,7 +14,7 @@ from ipaddress import ip_address
 
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
-from hasim.cib.values import is_true, parse_integer
+from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.pacemaker.scheduler.remote import connection_element
 
 AGENTS = ("docker", "podman", "rkt")

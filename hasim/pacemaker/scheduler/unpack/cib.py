@@ -10,7 +10,7 @@ bundle       bundles, from the elements that `bundle_config` makes
 ============ ==========================================================================
 
 `hasim.pacemaker.scheduler.history` reads the histories of resources. The constraints (`location`, `colocation`,
-`tickets`, `health`) are read by `prepare` in `hasim.pacemaker.scheduler.placement.assignment`.
+`tickets`, `health`) are read by `prepare` in `hasim.pacemaker.scheduler.placement.assign_all`.
 
 Corresponds to `pcmk_unpack_scheduler_input` in Pacemaker.
 """
@@ -22,7 +22,7 @@ from datetime import UTC, tzinfo
 from hasim.cib.document import Cib
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext
-from hasim.cib.values import is_true, parse_integer
+from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.history.status import state_node, unpack_histories
 from hasim.pacemaker.scheduler.unpack.node_state import unpack_node_state

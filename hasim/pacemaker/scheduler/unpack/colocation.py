@@ -9,9 +9,15 @@ from collections.abc import Iterable, Sequence
 
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
+from hasim.pacemaker.scheduler.constraint_targets import (
+    find_resource,
+    is_collective_name,
+    resolve,
+    resource_sets,
+    set_members,
+)
 from hasim.pacemaker.scheduler.constraints import Colocation
-from hasim.pacemaker.scheduler.lookup import find_resource, is_collective_name, resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.working_set import WorkingSet

@@ -13,8 +13,8 @@ from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
 from hasim.cib.score import INFINITY, add, parse_score
 from hasim.linux.posix_regex import PatternError, compile_pattern
+from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
-from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
-from hasim.cib.values import is_true, parse_boolean, parse_integer
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from hasim.cib.element import Element
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import parse_score
-from hasim.cib.values import parse_integer
+from hasim.cib.value_parsing import parse_integer
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.working_set import WorkingSet

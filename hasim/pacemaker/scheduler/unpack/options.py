@@ -13,7 +13,7 @@ from hasim.cib.duration import parse_duration, to_seconds
 from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.values import parse_boolean, parse_integer
+from hasim.cib.value_parsing import parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.working_set import ClusterOptions
 
 _LEGACY = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}

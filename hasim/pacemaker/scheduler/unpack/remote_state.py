@@ -6,7 +6,7 @@ Corresponds to `determine_remote_online_status` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.element import Element
-from hasim.cib.values import is_true, parse_integer
+from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes

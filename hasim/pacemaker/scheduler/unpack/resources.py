@@ -13,7 +13,7 @@ from hasim.cib.errors import CibError
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.values import is_true, parse_boolean, parse_integer
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.remote import add_remote_nodes, is_connection, link_connection
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.resource_attributes import meta_attributes, parameters, rule_context

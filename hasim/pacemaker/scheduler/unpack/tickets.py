@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
+from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.constraints import Ticket, TicketConstraint
-from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role

@@ -6,7 +6,7 @@ from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit_draft, commit_pending, store, verify_draft
 from hasim.tools.crm.configure.meta_attributes import set_resource_meta
-from hasim.tools.crm.console import format_columns
+from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, erase_nodes, rename

@@ -10,8 +10,8 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
 from hasim.pacemaker.daemons.cibstore import create_empty_cib
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.console import format_columns
 from hasim.tools.crm.levels import cibstatus
+from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.shadow_cib import get_shadow_path, list_shadow_names
 

@@ -6,7 +6,7 @@ from hasim.cib import Cib, CibError, write_xml
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
-from hasim.tools.crm.shell import CrmShell, ScratchStatus
+from hasim.tools.crm.shell import CrmShell, EditableCibStatus
 from hasim.tools.shadow_cib import get_shadow_path
 
 LEVEL = CommandLevel("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
@@ -30,7 +30,7 @@ _FILE = "/tmp/crm-cibstatus.xml"
 _TRUE, _FALSE = ("yes", "true", "on", "1"), ("no", "false", "off", "0")
 
 
-def _get_scratch_status(shell: CrmShell) -> ScratchStatus:
+def _get_scratch_status(shell: CrmShell) -> EditableCibStatus:
     """Return the scratch status, loading it on first use. An unmodified copy of the live CIB is reloaded."""
     state = shell.scratch_status
     if not state.origin:
@@ -62,7 +62,7 @@ def load(shell: CrmShell, arguments: list[str]) -> bool:
     if cib is None or cib.root.first("status") is None:
         shell.console.error("the cib contains no status")
         return False
-    shell.scratch_status = ScratchStatus(arguments[0], cib)
+    shell.scratch_status = EditableCibStatus(arguments[0], cib)
     return True
 
 

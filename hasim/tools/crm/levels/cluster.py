@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
-from hasim.linux.programs.command import CommandUsageError, getopt
+from hasim.linux.programs.program_base import CommandUsageError, getopt
 from hasim.pacemaker.corosync.conf import ConfError, read_conf
 from hasim.pacemaker.sbd.disk import SbdTimeouts
 from hasim.pacemaker.sbd.state import PATH

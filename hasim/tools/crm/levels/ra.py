@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.console import format_columns
+from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.agents import AgentMetadata, find_providers, get_agent, list_agent_names
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 
 from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.quoting import format_pairs, quote_if_needed
 from hasim.tools.pcs.roles import format_attribute_value, modernize_role
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Cib, Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cib_edits import set_values
 from hasim.tools.pcs.command_registry import command

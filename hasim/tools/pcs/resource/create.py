@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.cib_edits import make_nvset, replace_child, update_nvset
 from hasim.tools.pcs.command_registry import command

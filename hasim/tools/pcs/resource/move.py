@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crm_resource.program import find_active_nodes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.cib.values import is_true
+from hasim.cib.value_parsing import is_true
 from hasim.tools.pcs.cib_edits import get_value, replace_child
 from hasim.tools.pcs.command_registry import command, register_deprecated
 from hasim.tools.pcs.config_text import indent_lines

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.model import Node
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.cluster.corosync_conf import get_cluster_name, list_corosync_nodes

@@ -10,7 +10,7 @@ from hasim.tools.crmsh.diagnostics import Diagnostic, Severity
 _COLOURS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
 
 
-class Console:
+class CrmMessageWriter:
     """Writes messages in the form that the installed crmsh gives them.
 
     crmsh 4 colours the level in front of a message even if the output is no terminal. This is done for a CIB file only;

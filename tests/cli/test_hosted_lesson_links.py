@@ -11,7 +11,13 @@ import pytest
 
 from docs import publisher
 from hasim.cli import main
-from hasim.cli.launch_urls import PLACEHOLDER, LaunchLinkError, build_launch_links, build_pages_url, find_repository
+from hasim.cli.hosted_lesson_links import (
+    PLACEHOLDER,
+    LaunchLinkError,
+    build_launch_links,
+    build_pages_url,
+    find_repository,
+)
 from tests.support import ROOT
 
 LESSON = "ja/05-scores.ipynb"

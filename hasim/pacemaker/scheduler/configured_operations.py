@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.values import parse_boolean
+from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import OnFail, Role
 

@@ -6,7 +6,7 @@ Corresponds to `native_add_running` in Pacemaker.
 from __future__ import annotations
 
 from hasim.cib.score import INFINITY
-from hasim.cib.values import is_true, parse_boolean
+from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.pacemaker.scheduler.ban_scores import reset_to_banned
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Bundle, Group, Primitive, Resource

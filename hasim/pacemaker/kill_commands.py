@@ -28,7 +28,7 @@ from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import World
 
 
-class KillTarget(NamedTuple):
+class RunningPrimitive(NamedTuple):
     """A primitive and a node on which it is running."""
 
     primitive: Primitive
@@ -49,18 +49,18 @@ def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
     return resources
 
 
-def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[KillTarget]:
+def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[RunningPrimitive]:
     """Yield the running primitives in stop order, or the containers of a bundle, on `nodes` or anywhere."""
     leaves = [replica.container for replica in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
     if resource.in_clone is not None:
         members = {leaf.configured_id for leaf in leaves}
         leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
     for primitive in reversed({leaf.name: leaf for leaf in leaves}.values()):
-        targets = (KillTarget(primitive, node) for node in nodes or world.machines)
+        targets = (RunningPrimitive(primitive, node) for node in nodes or world.machines)
         yield from (target for target in targets if can_kill(world, target))
 
 
-def can_kill(world: World, target: KillTarget) -> bool:
+def can_kill(world: World, target: RunningPrimitive) -> bool:
     """Return whether the target is running and is not a fence device."""
     primitive, node = target
     agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
@@ -74,7 +74,7 @@ def can_kill(world: World, target: KillTarget) -> bool:
     return is_running(world.machines[node], agent, read_parameters(target.element))
 
 
-def build_kill_command(world: World, target: KillTarget) -> tuple[str, str]:
+def build_kill_command(world: World, target: RunningPrimitive) -> tuple[str, str]:
     """Return the machine and the command line that take a target down without notifying Pacemaker."""
     name = target.primitive.id
     if target.primitive.is_remote_connection and (daemon := _find_remote_daemon(world, name)):
@@ -88,7 +88,7 @@ def _find_remote_daemon(world: World, node: str) -> Process | None:
     return world.machines[node].find_process(daemon.pid) if daemon else None
 
 
-def _build_native_command(world: World, target: KillTarget) -> str | None:
+def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
     """Return an operating system command that stops the target, or None if only its agent can."""
     primitive, node = target
     machine, parameters = world.machines[node], read_parameters(target.element)

@@ -26,8 +26,8 @@ from hasim.views.cluster import (
     NodeView,
     ResourceView,
 )
-from hasim.views.configuration import list_primitives, read_bans
-from hasim.views.source import SchedulerInput, SessionLike, find_scheduler_input, get_world
+from hasim.views.resource_hierarchy import list_primitives, read_bans
+from hasim.views.session_protocol import SchedulerInput, SessionLike, find_scheduler_input, get_world
 
 _NODE_KINDS = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "remote", NodeKind.GUEST: "guest"}
 

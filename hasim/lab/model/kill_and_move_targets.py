@@ -2,11 +2,11 @@
 
 from hasim.linux.process import Process
 from hasim.pacemaker.fault_targets import find_fault_target
-from hasim.pacemaker.kill import find_kill_targets
+from hasim.pacemaker.kill_commands import find_kill_targets
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.session import Session
 from hasim.session.verbs import read_resources
-from hasim.views.configuration import list_primitives
+from hasim.views.resource_hierarchy import list_primitives
 
 
 def list_killable(session: Session, *nodes: str) -> list[str]:

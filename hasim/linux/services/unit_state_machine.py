@@ -15,7 +15,7 @@ from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
 from hasim.linux.machine import UnitState
 from hasim.linux.process import KILL, SIGNALS, ExitStatus, Process, kill
-from hasim.linux.services.launch import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
+from hasim.linux.services.exec_lines import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
 from hasim.linux.services.unitfile import UnitFile
 
 if TYPE_CHECKING:

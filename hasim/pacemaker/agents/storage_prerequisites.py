@@ -17,7 +17,7 @@ from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.rule import RuleContext
-from hasim.cib.values import is_true, parse_boolean
+from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.linux.process import Process
 from hasim.linux.storage.device_paths import get_mapper_path
 from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent, is_running

@@ -19,7 +19,7 @@ from typing import Any
 
 from hasim.cib import Cib, Element
 from hasim.cib.score import format_score, parse_score
-from hasim.cib.values import is_true, parse_boolean
+from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crmsh.normalize import normalize_element
 
