@@ -13,15 +13,8 @@ from hasim.analysis.availability.report import (
     format_json,
     format_text,
 )
+from hasim.cli import console
 from hasim.cli.arguments import CommandParser, make_number_type
-from hasim.cli.console import (
-    Deadline,
-    ExitStatus,
-    escape_control_characters,
-    report_read_errors,
-    report_write_errors,
-    show_progress,
-)
 from hasim.cli.input_files import (
     CONFIG_HELP,
     load_config,
@@ -65,20 +58,22 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_language_option()
 
 
-def run(args: Namespace) -> ExitStatus:
+def run(args: Namespace) -> console.ExitStatus:
     """Print the estimate and optionally save its chart."""
     setting, values = args.vary
     options = AvailabilityOptions(
         args.years, args.seconds, args.seed, args.rates, setting, values, args.lang, args.format
     )
-    with report_read_errors(args.file, ConfigImportError, ValueError):
+    with console.report_read_errors(args.file, ConfigImportError, ValueError):
         config = load_config(args.file, args.lang)
-        with show_progress("Simulating years") as progress:
-            report = build_report(config, options, Deadline, progress)
-    print(escape_control_characters(format_json(report) if args.format == "json" else format_text(report)), end="")
+        with console.show_progress("Simulating years") as progress:
+            report = build_report(config, options, console.Deadline, progress)
+    print(
+        console.escape_control_characters(format_json(report) if args.format == "json" else format_text(report)), end=""
+    )
     if args.output:
         _save_chart(report, args.output, args.lang)
-    return ExitStatus.OK
+    return console.ExitStatus.OK
 
 
 def _save_chart(report: AvailabilityReport, path: str, lang: str) -> None:
@@ -89,7 +84,7 @@ def _save_chart(report: AvailabilityReport, path: str, lang: str) -> None:
     estimates = report.list_estimates()
     figure = Figure(figsize=suggest_size(estimates), layout="constrained")
     ax = plot_availability(estimates, ax=figure.add_subplot(), lang=lang)
-    with report_write_errors(path):
+    with console.report_write_errors(path):
         figure.savefig(path, dpi=150, metadata={"Title": ax.get_label()})
 
 

@@ -6,15 +6,8 @@ from argparse import Namespace
 from functools import partial
 from pathlib import Path
 
+from hasim.cli import console
 from hasim.cli.arguments import CommandParser
-from hasim.cli.console import (
-    CommandError,
-    ExitStatus,
-    get_local_timezone,
-    print_error,
-    report_write_errors,
-    show_progress,
-)
 from hasim.export.incident_page import render_incident_page
 from hasim.host_files import read_bytes, write_text
 from hasim.i18n import translate
@@ -37,20 +30,22 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_language_option()
 
 
-def run(args: Namespace) -> ExitStatus:
+def run(args: Namespace) -> console.ExitStatus:
     """Write the page and print its path."""
     for path in args.paths:
         path.stat()  # Raises for a missing path, which rglob would treat as an empty folder.
     files = [file for path in args.paths for file in sorted(path.rglob("*")) if is_pe_input(file.name)]
     files += [path for path in args.paths if path.is_file()]
-    with show_progress("Reading") as progress:
+    with console.show_progress("Reading") as progress:
         incident = read_incident([(str(file), partial(read_bytes, str(file))) for file in files], args.lang, progress)
     for name, reason in incident.skipped:
-        print_error(f"{name}: {reason}; it was left out")
+        console.print_error(f"{name}: {reason}; it was left out")
     if not incident.transitions:
-        raise CommandError(f"{args.paths[0]}: {translate('incident.none', args.lang)}", ExitStatus.NO_INPUT)
-    page = render_incident_page(incident, args.lang, get_local_timezone())
-    with report_write_errors(args.output):
+        raise console.CommandError(
+            f"{args.paths[0]}: {translate('incident.none', args.lang)}", console.ExitStatus.NO_INPUT
+        )
+    page = render_incident_page(incident, args.lang, console.get_local_timezone())
+    with console.report_write_errors(args.output):
         write_text(args.output, page, like=str(files[0]))
     print(args.output)
-    return ExitStatus.OK
+    return console.ExitStatus.OK

@@ -52,7 +52,7 @@ class Completion:
 
 
 @dataclass(frozen=True, slots=True)
-class CompletionContext:
+class NodeCompletionSource:
     """The node on which a line is completed, and its world."""
 
     world: World
@@ -104,7 +104,7 @@ class CompletionContext:
         return sorted({ticket.get("ticket") or "" for ticket in named} - {""})
 
 
-def complete(line: str, cursor: int, source: CompletionContext) -> tuple[int, list[Completion]]:
+def complete(line: str, cursor: int, source: NodeCompletionSource) -> tuple[int, list[Completion]]:
     """Return the start of the word at the cursor and its completions, sorted and without duplicates.
 
     There are none on a node that is off.
@@ -126,7 +126,7 @@ def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
     return words, word
 
 
-def _find_completions(words: list[str], word: str, source: CompletionContext) -> Iterator[Completion]:
+def _find_completions(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
         names = (name for name in source.iter_programs() if name.startswith(word))  # a summary has its program loaded
         yield from (Completion(name, "command", _get_summary(name)) for name in names)
@@ -149,18 +149,18 @@ def _get_summary(name: str) -> str:
     return known.summary if known is not None else ""
 
 
-def _complete_any(word: str, source: CompletionContext) -> Iterator[Completion]:
+def _complete_any(word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     yield from (Completion(path, "path") for path in source.iter_paths(word))
     if word:
         yield from _complete_names(source)
 
 
-def _complete_names(source: CompletionContext) -> Iterator[Completion]:
+def _complete_names(source: NodeCompletionSource) -> Iterator[Completion]:
     yield from (Completion(name, "node") for name in source.world.nodes)
     yield from (Completion(name, "name") for name in (*source.list_resources(), *source.list_constraints()))
 
 
-def _complete_crm(words: list[str], word: str, source: CompletionContext) -> Iterator[Completion]:
+def _complete_crm(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     """Complete a crm line: names of levels and commands, and after a command the arguments that its usage names."""
     level: CommandLevel = ROOT
     for place, name in enumerate(words):
@@ -180,7 +180,7 @@ def _complete_crm(words: list[str], word: str, source: CompletionContext) -> Ite
 
 
 def _complete_crm_argument(
-    command: CrmCommand, place: int, word: str, source: CompletionContext
+    command: CrmCommand, place: int, word: str, source: NodeCompletionSource
 ) -> Iterator[Completion]:
     """Complete the argument number `place` of a crm command: nodes or resources if its usage names them there."""
     usage = re.findall(r"\[[^]]*\]|\S+", command.usage)
@@ -194,7 +194,7 @@ def _complete_crm_argument(
         yield from (Completion(path, "path") for path in source.iter_paths(word) if word)
 
 
-def _complete_pcs(words: list[str], word: str, source: CompletionContext) -> Iterator[Completion]:
+def _complete_pcs(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     """Complete a pcs line: the next words of commands; after a whole command its options, and names."""
     plain = _strip_options(words)
     for text, help in list_next_words(plain).items():
@@ -225,7 +225,7 @@ def _strip_options(words: list[str]) -> list[str]:
     ]
 
 
-def _complete_tool(known: ToolSpec, words: list[str], word: str, source: CompletionContext) -> Iterator[Completion]:
+def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     """Complete a line of a low-level tool: its options, or the value of the option before the cursor."""
     option = _find_pending_option(known, words)
     if option is not None:
@@ -261,7 +261,7 @@ def _find_pending_option(known: ToolSpec, words: list[str]) -> Option | None:
     return match if match is not None and match.takes is OptionArity.VALUE else None
 
 
-def _iter_option_values(option: Option, word: str, source: CompletionContext) -> Iterator[tuple[str, str]]:
+def _iter_option_values(option: Option, word: str, source: NodeCompletionSource) -> Iterator[tuple[str, str]]:
     """Yield (text, kind) for the values that an option can take."""
     if option.name == "resource":
         yield from ((name, "name") for name in source.list_resources())
@@ -275,7 +275,7 @@ def _iter_option_values(option: Option, word: str, source: CompletionContext) ->
         yield from ((path, "path") for path in source.iter_paths(word))
 
 
-def get_help_at(line: str, cursor: int, source: CompletionContext) -> str:
+def get_help_at(line: str, cursor: int, source: NodeCompletionSource) -> str:
     """Return the help line of the option at the cursor, or else the usage of the command."""
     end = next((place for place in range(cursor, len(line)) if line[place].isspace()), len(line))
     words, word = _split_command(line, end)
@@ -297,7 +297,7 @@ def get_help_at(line: str, cursor: int, source: CompletionContext) -> str:
     return "\n".join(lines) if lines else known.usage
 
 
-def _get_crm_help(words: list[str], source: CompletionContext) -> str:
+def _get_crm_help(words: list[str], source: NodeCompletionSource) -> str:
     level: CommandLevel = ROOT
     for name in words:
         entry = level.find(name, old=source.world.dialect.has_crmsh_2)

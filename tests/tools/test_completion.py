@@ -5,16 +5,16 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.tools.completion import CompletionContext, complete, get_help_at
+from hasim.tools.completion import NodeCompletionSource, complete, get_help_at
 from hasim.tools.tool_spec_registry import get_tool, list_tools
 
 
 @pytest.fixture(scope="module")
-def scene() -> CompletionContext:
-    return CompletionContext(Session("tutorial").world, "node1")
+def scene() -> NodeCompletionSource:
+    return NodeCompletionSource(Session("tutorial").world, "node1")
 
 
-def texts(line: str, scene: CompletionContext) -> list[str]:
+def texts(line: str, scene: NodeCompletionSource) -> list[str]:
     """Return the completions at the position of the broken bar."""
     cursor = line.index("¦")
     return [completion.text for completion in complete(line.replace("¦", ""), cursor, scene)[1]]
@@ -39,11 +39,11 @@ def texts(line: str, scene: CompletionContext) -> list[str]:
         ("nosuch wo¦", []),
     ],
 )
-def test_candidates(line: str, expected: list[str], scene: CompletionContext) -> None:
+def test_candidates(line: str, expected: list[str], scene: NodeCompletionSource) -> None:
     assert texts(line, scene) == expected
 
 
-def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: CompletionContext) -> None:
+def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: NodeCompletionSource) -> None:
     for spec in list_tools():
         offered = {
             candidate.text: candidate.help for candidate in complete(f"{spec.name} -", len(spec.name) + 2, scene)[1]
@@ -65,10 +65,10 @@ def test_no_two_options_of_a_tool_share_a_spelling() -> None:
 def test_a_node_that_is_off_offers_nothing() -> None:
     session = Session("tutorial")
     session.fault("power-off", node="node1")
-    assert complete("crm_", 4, CompletionContext(session.world, "node1"))[1] == []
+    assert complete("crm_", 4, NodeCompletionSource(session.world, "node1"))[1] == []
 
 
-def test_help(scene: CompletionContext) -> None:
+def test_help(scene: NodeCompletionSource) -> None:
     crm_mon = get_tool("crm_mon")
     assert crm_mon is not None
     assert get_help_at("crm_mon -1", 3, scene) == crm_mon.usage

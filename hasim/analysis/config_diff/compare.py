@@ -11,14 +11,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from hasim.analysis.config_diff.evaluators import (
-    MONITORED_KINDS,
-    STARTUP,
-    ConfigEvaluator,
-    SchedulerEvaluator,
-    SimulatedEvaluator,
-    WorstOutcome,
-)
+from hasim.analysis.config_diff import evaluators
 from hasim.analysis.failover_table import location_key
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance
@@ -66,8 +59,8 @@ class OutcomeChange:
     kind: ChangeKind
     services: tuple[str, ...]
     events: tuple[Disturbance, ...]
-    old: WorstOutcome | None
-    new: WorstOutcome | None
+    old: evaluators.WorstOutcome | None
+    new: evaluators.WorstOutcome | None
 
     @property
     def harm(self) -> int:
@@ -116,8 +109,8 @@ class ConfigComparison:
         The number of faults skipped after a KeyboardInterrupt.
     """
 
-    old: ConfigEvaluator
-    new: ConfigEvaluator
+    old: evaluators.ConfigEvaluator
+    new: evaluators.ConfigEvaluator
     changes: tuple[OutcomeChange, ...]
     relocations: tuple[ServiceRelocation, ...]
     faults: tuple[Disturbance, ...]
@@ -143,12 +136,14 @@ class ConfigComparison:
         return tuple(name for name in self.new.inactive if name in self.old.inactive)
 
 
-def _list_missing(evaluator: ConfigEvaluator, other: ConfigEvaluator) -> tuple[str, ...]:
+def _list_missing(evaluator: evaluators.ConfigEvaluator, other: evaluators.ConfigEvaluator) -> tuple[str, ...]:
     present = {*other.nodes, *other.services, *other.inactive}
     return tuple(name for name in (*evaluator.nodes, *evaluator.services, *evaluator.inactive) if name not in present)
 
 
-def create_evaluators(old: ImportedConfig, new: ImportedConfig, lang: str) -> tuple[ConfigEvaluator, ConfigEvaluator]:
+def create_evaluators(
+    old: ImportedConfig, new: ImportedConfig, lang: str
+) -> tuple[evaluators.ConfigEvaluator, evaluators.ConfigEvaluator]:
     """Prepare two configurations for `compare_configs`.
 
     Parameters
@@ -164,12 +159,12 @@ def create_evaluators(old: ImportedConfig, new: ImportedConfig, lang: str) -> tu
         Both are simulated if possible. Otherwise both use only the scheduler, which cannot measure downtime.
     """
     if old.mode is new.mode is ImportMode.LIVE:
-        return SimulatedEvaluator(old, lang), SimulatedEvaluator(new, lang)
-    return SchedulerEvaluator(old), SchedulerEvaluator(new)
+        return evaluators.SimulatedEvaluator(old, lang), evaluators.SimulatedEvaluator(new, lang)
+    return evaluators.SchedulerEvaluator(old), evaluators.SchedulerEvaluator(new)
 
 
 def compare_configs(
-    old: ConfigEvaluator, new: ConfigEvaluator, progress: Callable[[int, int], None]
+    old: evaluators.ConfigEvaluator, new: evaluators.ConfigEvaluator, progress: Callable[[int, int], None]
 ) -> ConfigComparison:
     r"""Inject every single fault of either configuration into both, and compare the outcomes.
 
@@ -226,7 +221,7 @@ def compare_configs(
     )
 
 
-def _has_moved(name: str, old: ConfigEvaluator, new: ConfigEvaluator) -> bool:
+def _has_moved(name: str, old: evaluators.ConfigEvaluator, new: evaluators.ConfigEvaluator) -> bool:
     old_home, new_home = old.homes.get(name), new.homes.get(name)
     return (
         old_home is not None
@@ -237,22 +232,22 @@ def _has_moved(name: str, old: ConfigEvaluator, new: ConfigEvaluator) -> bool:
     )
 
 
-def _compare_startup(old: ConfigEvaluator, new: ConfigEvaluator) -> Iterator[OutcomeChange]:
+def _compare_startup(old: evaluators.ConfigEvaluator, new: evaluators.ConfigEvaluator) -> Iterator[OutcomeChange]:
     """Yield changes for services that both configurations define but only one starts."""
     for kind, working, broken in ((ChangeKind.WORSE, old, new), (ChangeKind.BETTER, new, old)):
         for name in working.services:
             if name in broken.inactive:
                 served, inactive = (
-                    WorstOutcome(ServiceOutcome(name, ServiceVerdict.STAYS)),
+                    evaluators.WorstOutcome(ServiceOutcome(name, ServiceVerdict.STAYS)),
                     broken.evaluate_inactive(name),
                 )
                 pair = (served, inactive) if kind is ChangeKind.WORSE else (inactive, served)
-                yield OutcomeChange(kind, (name,), (STARTUP,), *pair)
+                yield OutcomeChange(kind, (name,), (evaluators.STARTUP,), *pair)
 
 
 def _bind_evaluation(
-    evaluator: ConfigEvaluator, event: Disturbance, service: str
-) -> Callable[[bool], WorstOutcome | None]:
+    evaluator: evaluators.ConfigEvaluator, event: Disturbance, service: str
+) -> Callable[[bool], evaluators.WorstOutcome | None]:
     """Return a function that evaluates an event for one service, at one phase or at all of them."""
     return lambda all_phases: evaluator.evaluate(event, all_phases=all_phases).get(service)
 
@@ -264,11 +259,11 @@ def _evaluate_absent(_: bool) -> None:
 def _compare_outcomes(
     service: str,
     event: Disturbance,
-    old: Callable[[bool], WorstOutcome | None],
-    new: Callable[[bool], WorstOutcome | None],
+    old: Callable[[bool], evaluators.WorstOutcome | None],
+    new: Callable[[bool], evaluators.WorstOutcome | None],
 ) -> OutcomeChange | None:
     """Compare one service after one fault. A difference counts only if it persists across monitor phases."""
-    all_phases = event.kind in MONITORED_KINDS
+    all_phases = event.kind in evaluators.MONITORED_KINDS
     pair = old(all_phases), new(all_phases)
     if not all_phases and _classify(*pair) is not None:
         pair = old(True), new(True)
@@ -276,7 +271,7 @@ def _compare_outcomes(
     return OutcomeChange(kind, (service,), (event,), *pair) if kind is not None else None
 
 
-def _classify(old: WorstOutcome | None, new: WorstOutcome | None) -> ChangeKind | None:
+def _classify(old: evaluators.WorstOutcome | None, new: evaluators.WorstOutcome | None) -> ChangeKind | None:
     """Classify the difference between two outcomes; None if it is insignificant."""
     if old is None or new is None:
         if new is not None and new.harm:
@@ -345,11 +340,11 @@ def _merge_by(changes: Iterable[OutcomeChange], key: Callable[[OutcomeChange], H
     ]
 
 
-def _outcome_key(worst: WorstOutcome | None) -> Hashable:
+def _outcome_key(worst: evaluators.WorstOutcome | None) -> Hashable:
     return worst and (worst.outcome.verdict, worst.outcome.nodes, worst.outcome.conflict)
 
 
-def _pick_worst(candidates: Iterable[WorstOutcome | None]) -> WorstOutcome | None:
+def _pick_worst(candidates: Iterable[evaluators.WorstOutcome | None]) -> evaluators.WorstOutcome | None:
     return max(
         (candidate for candidate in candidates if candidate is not None),
         key=lambda candidate: candidate.severity,

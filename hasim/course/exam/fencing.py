@@ -6,17 +6,9 @@ from dataclasses import dataclass
 from itertools import permutations
 
 from hasim.cib import Element
+from hasim.course import predicates
 from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    can_be_fenced,
-    find_element,
-    get_cib,
-    get_cluster_option,
-    get_location,
-    list_locations,
-    was_multiple_active,
-)
 from hasim.i18n import Message
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.session import Session
@@ -41,19 +33,22 @@ class FencingTaskParameters:
 
     def is_never_multiple_active(self, session: Session) -> bool:
         """Return whether isolating any node leaves exactly one instance, and never two."""
-        if not all(can_be_fenced(session, node) for node in session.nodes):
+        if not all(predicates.can_be_fenced(session, node) for node in session.nodes):
             return False
         outcomes = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
         return all(
-            len(list_locations(outcome, self.name)) == 1 and not was_multiple_active(outcome, self.name)
+            len(predicates.list_locations(outcome, self.name)) == 1
+            and not predicates.was_multiple_active(outcome, self.name)
             for outcome in outcomes
         )
 
     def survives_stop_failure(self, session: Session) -> bool:
         """Return whether the service is recovered on exactly one other node after a failed stop."""
-        active = get_location(session, self.name)
+        active = predicates.get_location(session, self.name)
         peer = next(node for node in session.nodes if node != active)
-        after = list_locations(simulate(session, {"at": peer, "run": f"crm node standby {active}"}), self.name)
+        after = predicates.list_locations(
+            simulate(session, {"at": peer, "run": f"crm node standby {active}"}), self.name
+        )
         return len(after) == 1 and after != [active]
 
     def is_unmodified(self, session: Session) -> bool:
@@ -64,7 +59,7 @@ class FencingTaskParameters:
             if initial
             else None
         )
-        current = find_element(session, self.name)
+        current = predicates.find_element(session, self.name)
         return before is not None and current is not None and _normalize(before) == _normalize(current)
 
 
@@ -117,7 +112,7 @@ def build_task(number: int) -> TaskExercise:
         goals=(
             TaskGoal(
                 Message("{name} runs, once", name=name),
-                lambda s: len(list_locations(s, name)) == 1,
+                lambda s: len(predicates.list_locations(s, name)) == 1,
             ),
             TaskGoal(
                 Message("{name} never runs twice, nor nowhere, when a node is cut off", name=name),
@@ -133,8 +128,8 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "quorum-alone",
                 lambda s: (
-                    get_cluster_option(s, "no-quorum-policy") in ("stop", "")
-                    and get_cluster_option(s, "stonith-enabled") == "false"
+                    predicates.get_cluster_option(s, "no-quorum-policy") in ("stop", "")
+                    and predicates.get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message(
                     "A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
@@ -144,14 +139,14 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "device-not-used",
                 lambda s: (
-                    any(element.get("class") == "stonith" for element in get_cib(s).resources.walk())
-                    and get_cluster_option(s, "stonith-enabled") == "false"
+                    any(element.get("class") == "stonith" for element in predicates.get_cib(s).resources.walk())
+                    and predicates.get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message("There is a device that nobody may use."),
             ),
             Misconception(
                 "nothing-yet",
-                lambda s: get_cluster_option(s, "no-quorum-policy") == "ignore",
+                lambda s: predicates.get_cluster_option(s, "no-quorum-policy") == "ignore",
                 Message("Every part of a cluster in pieces still acts."),
             ),
         ),

@@ -5,15 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.course import predicates
-from hasim.course.exam.variants import (
-    ConfigTypo,
-    NodeBan,
-    build_setup,
-    choose_ban,
-    choose_typo,
-    choose_variant,
-    move_site_to,
-)
+from hasim.course.exam import variants
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
@@ -29,8 +21,8 @@ class RebootScenario:
 
     active_node: str
     home: str
-    typo: ConfigTypo
-    ban: NodeBan
+    typo: variants.ConfigTypo
+    ban: variants.NodeBan
 
     @property
     def passive_node(self) -> str:
@@ -40,10 +32,13 @@ class RebootScenario:
 
 def choose_scenario(number: int) -> RebootScenario:
     """Choose the scenario for an exam number."""
-    active = choose_variant(number, "maintain: at", NODES)
-    home = choose_variant(number, "maintain: home", NODES)
+    active = variants.choose_variant(number, "maintain: at", NODES)
+    home = variants.choose_variant(number, "maintain: home", NODES)
     return RebootScenario(
-        active, home, choose_typo(number, "maintain: mistake"), choose_ban(number, "maintain: ban", get_peer(active))
+        active,
+        home,
+        variants.choose_typo(number, "maintain: mistake"),
+        variants.choose_ban(number, "maintain: ban", get_peer(active)),
     )
 
 
@@ -60,7 +55,7 @@ def build_task(number: int) -> TaskExercise:
     """Build the task for an exam number."""
     scenario = choose_scenario(number)
     inputs = (
-        *move_site_to(scenario.active_node),
+        *variants.move_site_to(scenario.active_node),
         {"at": scenario.passive_node, "run": scenario.typo.command},
         {"at": scenario.passive_node, "run": scenario.ban.command},
         {"settle": True},
@@ -77,7 +72,7 @@ def build_task(number: int) -> TaskExercise:
             passive_node=scenario.passive_node,
             home=scenario.home,
         ),
-        setup=build_setup(number, "tutorial", inputs),
+        setup=variants.build_setup(number, "tutorial", inputs),
         goals=(
             TaskGoal(
                 Message("both nodes were rebooted"),

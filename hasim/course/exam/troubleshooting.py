@@ -4,16 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.course import predicates
 from hasim.course.exam import variants
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    get_meta_attribute,
-    get_node_state,
-    get_site_node,
-    get_view,
-    list_constraints,
-    survives_node_loss,
-)
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
@@ -75,21 +68,23 @@ def build_task(number: int) -> TaskExercise:
         goals=(
             TaskGoal(
                 Message("the site is up, and its users get the page"),
-                lambda s: bool(get_site_node(s)),
+                lambda s: bool(predicates.get_site_node(s)),
             ),
             TaskGoal(
                 Message("no failures are remembered"),
-                lambda s: not get_view(s).failcounts,
+                lambda s: not predicates.get_view(s).failcounts,
             ),
             TaskGoal(
                 Message("it survives the death of either node"),
-                survives_node_loss,
+                predicates.survives_node_loss,
             ),
         ),
         misconceptions=(
             Misconception(
                 "still-told-to-stop",
-                lambda s: any(get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES),
+                lambda s: any(
+                    predicates.get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES
+                ),
                 Message("Something is stopped on purpose."),
             ),
             Misconception(
@@ -100,8 +95,8 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "still-banned",
                 lambda s: (
-                    len(list_constraints(s, "rsc_location")) > 1
-                    or any(get_node_state(s, node) == "standby" for node in NODES)
+                    len(predicates.list_constraints(s, "rsc_location")) > 1
+                    or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
                 ),
                 Message("One node is forbidden."),
             ),

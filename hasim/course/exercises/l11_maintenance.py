@@ -2,19 +2,8 @@
 
 from typing import Final
 
+from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    are_all_online,
-    get_cluster_option,
-    get_location,
-    get_meta_attribute,
-    get_site_node,
-    has_event,
-    has_rebooted,
-    list_cli_constraints,
-    measure_downtime,
-    survives_node_loss,
-)
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
@@ -27,14 +16,14 @@ MAX_DOWNTIME: Final = 2.5
 
 def had_duplicate_address(session: Session) -> bool:
     """Return whether two machines ever answered at the virtual IP address."""
-    return has_event(session, ClientRecord, seen="double address")
+    return predicates.has_event(session, ClientRecord, seen="double address")
 
 
 def is_unmanaged(session: Session) -> bool:
     """Return whether the site's group or one of its members is unmanaged or in maintenance."""
     settings = {"is-managed": "false", "maintenance": "true"}
     return any(
-        get_meta_attribute(session, name, attribute) == value
+        predicates.get_meta_attribute(session, name, attribute) == value
         for name in ("web", "vip", "httpd")
         for attribute, value in settings.items()
     )
@@ -50,20 +39,20 @@ REBOOT: Final = TaskExercise(
     goals=(
         TaskGoal(
             Message("node1 was rebooted and is up"),
-            lambda s: has_rebooted(s, "node1"),
+            lambda s: predicates.has_rebooted(s, "node1"),
         ),
         TaskGoal(
             Message("visitors missed two seconds at most"),
-            lambda s: measure_downtime(s) <= MAX_DOWNTIME,
+            lambda s: predicates.measure_downtime(s) <= MAX_DOWNTIME,
         ),
         TaskGoal(
             Message("the site runs on one node"),
-            lambda s: bool(get_site_node(s)),
+            lambda s: bool(predicates.get_site_node(s)),
         ),
-        TaskGoal(Message("both nodes may run things"), are_all_online),
+        TaskGoal(Message("both nodes may run things"), predicates.are_all_online),
         TaskGoal(
             Message("the site survives the death of either node"),
-            survives_node_loss,
+            predicates.survives_node_loss,
         ),
     ),
     misconceptions=(
@@ -77,7 +66,7 @@ REBOOT: Final = TaskExercise(
         ),
         Misconception(
             "pulled-the-rug",
-            lambda s: measure_downtime(s) > MAX_DOWNTIME,
+            lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
             Message(
                 "The site was still on node1 when it went down, and the other node had to find that out first. Time is "
                 "gone that no later step brings back: start over, and move the site before."
@@ -85,19 +74,19 @@ REBOOT: Final = TaskExercise(
         ),
         Misconception(
             "left-in-standby",
-            lambda s: has_rebooted(s, "node1") and not are_all_online(s),
+            lambda s: predicates.has_rebooted(s, "node1") and not predicates.are_all_online(s),
             Message("node1 is up, but the cluster may not use it. If node2 dies tonight, what happens?"),
         ),
         Misconception(
             "order-left-behind",
-            lambda s: has_rebooted(s, "node1") and bool(list_cli_constraints(s)),
+            lambda s: predicates.has_rebooted(s, "node1") and bool(predicates.list_cli_constraints(s)),
             Message(
                 "The site was moved by an order, and the order is still in force. If node2 dies tonight, may node1 take over?"
             ),
         ),
         Misconception(
             "not-yet-rebooted",
-            lambda s: get_location(s, "httpd") == "node2" and not has_rebooted(s, "node1"),
+            lambda s: predicates.get_location(s, "httpd") == "node2" and not predicates.has_rebooted(s, "node1"),
             Message("The site is out of the way. Now the machine itself."),
         ),
     ),
@@ -123,12 +112,14 @@ SOFTWARE: Final = QuizExercise(
     distractors=(
         Distractor(
             "maintenance-protects",
-            lambda before, after: get_location(before, "httpd"),
+            lambda before, after: predicates.get_location(before, "httpd"),
             Message("It does go on there. But what does the other node know, once node1 has taken its leave?"),
         ),
         Distractor(
             "stopping-stops-all",
-            lambda before, after: next(node for node in before.nodes if node != get_location(before, "httpd")),
+            lambda before, after: next(
+                node for node in before.nodes if node != predicates.get_location(before, "httpd")
+            ),
             Message("Stopping Pacemaker normally stops the resources first. What did maintenance say about that?"),
         ),
     ),
@@ -154,22 +145,24 @@ UNSEEN: Final = TaskExercise(
         TaskGoal(
             Message("the cluster is in charge again"),
             lambda s: (
-                get_cluster_option(s, "maintenance-mode") in ("", "false") and are_all_online(s) and not is_unmanaged(s)
+                predicates.get_cluster_option(s, "maintenance-mode") in ("", "false")
+                and predicates.are_all_online(s)
+                and not is_unmanaged(s)
             ),
         ),
         TaskGoal(
             Message("the site runs on node1"),
-            lambda s: get_site_node(s) == "node1",
+            lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(
             Message("no failure was ever counted"),
-            lambda s: not has_event(s, FailCountRecord),
+            lambda s: not predicates.has_event(s, FailCountRecord),
         ),
     ),
     misconceptions=(
         Misconception(
             "trusted-the-screen",
-            lambda s: has_event(s, FailCountRecord),
+            lambda s: predicates.has_event(s, FailCountRecord),
             Message(
                 "The monitor found it dead at once. The screen had shown what was last known: what was true on the "
                 "machine? Start over and look there first."
@@ -177,7 +170,7 @@ UNSEEN: Final = TaskExercise(
         ),
         Misconception(
             "still-hands-off",
-            lambda s: get_cluster_option(s, "maintenance-mode") in ("", "false") and is_unmanaged(s),
+            lambda s: predicates.get_cluster_option(s, "maintenance-mode") in ("", "false") and is_unmanaged(s),
             Message(
                 "The cluster is in charge again, but not of everything: somebody has told it to keep its hands off a part of "
                 "the site."
@@ -185,14 +178,17 @@ UNSEEN: Final = TaskExercise(
         ),
         Misconception(
             "not-on-node1",
-            lambda s: get_location(s, "httpd") == "node2" or not are_all_online(s),
+            lambda s: predicates.get_location(s, "httpd") == "node2" or not predicates.are_all_online(s),
             Message(
                 "The site has left node1, or may not run there. A service that is well needs no move to be handed back."
             ),
         ),
         Misconception(
             "still-in-maintenance",
-            lambda s: get_location(s, "httpd") == "node1" and get_cluster_option(s, "maintenance-mode") == "true",
+            lambda s: (
+                predicates.get_location(s, "httpd") == "node1"
+                and predicates.get_cluster_option(s, "maintenance-mode") == "true"
+            ),
             Message("The service is up again. Now the cluster may know."),
         ),
     ),

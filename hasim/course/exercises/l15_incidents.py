@@ -2,20 +2,8 @@
 
 from typing import Final
 
+from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import (
-    are_all_online,
-    get_fail_count,
-    get_location,
-    get_node_attribute,
-    get_node_state,
-    get_site_node,
-    get_view,
-    list_cli_constraints,
-    list_constraints,
-    list_locations,
-    survives_node_loss,
-)
 from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
@@ -23,29 +11,29 @@ from hasim.session.sandbox import simulate
 
 SITE_UP: Final = TaskGoal(
     Message("the site is up, all of it, on one node"),
-    lambda s: bool(get_site_node(s)),
+    lambda s: bool(predicates.get_site_node(s)),
 )
-NO_FAILURES: Final = TaskGoal(Message("no failures are remembered"), lambda s: not get_view(s).failcounts)
+NO_FAILURES: Final = TaskGoal(Message("no failures are remembered"), lambda s: not predicates.get_view(s).failcounts)
 
 
 def fails_over_both_ways(session: Session) -> bool:
     """Return whether the site fails over in both directions after three httpd crashes."""
-    first = get_site_node(session)
+    first = predicates.get_site_node(session)
     if not first:
         return False
     failed_over = simulate(session, *kill_httpd(first, 3))
-    peer = get_site_node(failed_over)
+    peer = predicates.get_site_node(failed_over)
     cleaned = (
         simulate(failed_over, {"at": peer, "run": "crm resource cleanup web"}, *kill_httpd(peer, 3))
         if peer in NODES
         else failed_over
     )
-    return {first, peer} == set(NODES) and get_site_node(cleaned) == first
+    return {first, peer} == set(NODES) and predicates.get_site_node(cleaned) == first
 
 
 def has_node_ban(session: Session) -> bool:
     """Return whether a location constraint still bans the site from a named node."""
-    constraints = list_constraints(session, "rsc_location", "web")
+    constraints = predicates.list_constraints(session, "rsc_location", "web")
     return any(constraint.get("node") and constraint.get("score") == "-INFINITY" for constraint in constraints)
 
 
@@ -74,14 +62,14 @@ NO_FAILOVER: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "moved-on-top",
-            lambda s: bool(list_cli_constraints(s)),
+            lambda s: bool(predicates.list_cli_constraints(s)),
             Message(
                 "Now there is one more order in the configuration. What did it say about node2 before you gave it?"
             ),
         ),
         Misconception(
             "cleaned-the-symptom",
-            lambda s: has_node_ban(s) and get_location(s, "httpd") == "node1",
+            lambda s: has_node_ban(s) and predicates.get_location(s, "httpd") == "node1",
             Message(
                 "It runs again, on node1, as it did yesterday. Why did it not go to node2 last night, and would it go there "
                 "now?"
@@ -89,7 +77,7 @@ NO_FAILOVER: Final = TaskExercise(
         ),
         Misconception(
             "nowhere-to-go",
-            lambda s: has_node_ban(s) and not list_locations(s, "httpd"),
+            lambda s: has_node_ban(s) and not predicates.list_locations(s, "httpd"),
             Message(
                 "httpd runs nowhere, although node2 is well. Look for the reason on each node by itself: it is not the "
                 "same on both."
@@ -97,7 +85,7 @@ NO_FAILOVER: Final = TaskExercise(
         ),
         Misconception(
             "up-but-scarred",
-            lambda s: not has_node_ban(s) and bool(get_view(s).failcounts),
+            lambda s: not has_node_ban(s) and bool(predicates.get_view(s).failcounts),
             Message(
                 "The site is up and the way is free. But one node still counts as broken. How often may httpd fail there?"
             ),
@@ -131,17 +119,20 @@ HALF_ALIVE: Final = TaskExercise(
         NO_FAILURES,
         TaskGoal(
             Message("both nodes may run it"),
-            are_all_online,
+            predicates.are_all_online,
         ),
         TaskGoal(
             Message("it survives the death of either node"),
-            survives_node_loss,
+            predicates.survives_node_loss,
         ),
     ),
     misconceptions=(
         Misconception(
             "cleanup-repairs-nothing",
-            lambda s: not list_locations(s, "httpd") and any(get_fail_count(s, "httpd", node) for node in NODES),
+            lambda s: (
+                not predicates.list_locations(s, "httpd")
+                and any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
+            ),
             Message(
                 "It fails to start wherever it is tried, however often the failures are forgotten. What does httpd itself say "
                 "about its configuration?"
@@ -150,14 +141,16 @@ HALF_ALIVE: Final = TaskExercise(
         Misconception(
             "one-leg",
             lambda s: (
-                len(list_locations(s, "httpd")) == 1 and any(get_node_state(s, node) == "standby" for node in NODES)
+                len(predicates.list_locations(s, "httpd")) == 1
+                and any(predicates.get_node_state(s, node) == "standby" for node in NODES)
             ),
             Message("The site is up on one leg. One entry of the change log was not quite done."),
         ),
         Misconception(
             "repaired-not-told",
             lambda s: (
-                any(get_fail_count(s, "httpd", node) for node in NODES) and survives_node_loss(simulate_cleanup(s))
+                any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
+                and predicates.survives_node_loss(simulate_cleanup(s))
             ),
             Message(
                 "The cause is removed on both nodes, but the cluster still remembers failed starts, and will not try again "
@@ -166,7 +159,7 @@ HALF_ALIVE: Final = TaskExercise(
         ),
         Misconception(
             "the-other-node-too",
-            lambda s: len(list_locations(s, "httpd")) == 1 and not survives_node_loss(s),
+            lambda s: len(predicates.list_locations(s, "httpd")) == 1 and not predicates.survives_node_loss(s),
             Message(
                 "It runs here. Would it run there? A change that was made on both nodes has to be repaired on both."
             ),
@@ -201,7 +194,10 @@ NETWORK: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "blinded",
-            lambda s: bool(list_locations(s, "httpd")) and not list_constraints(s, "rsc_location", "web"),
+            lambda s: (
+                bool(predicates.list_locations(s, "httpd"))
+                and not predicates.list_constraints(s, "rsc_location", "web")
+            ),
             Message(
                 "The site runs, because nobody asks about the network any more. Was the question wrong, or the answer?"
             ),
@@ -210,7 +206,7 @@ NETWORK: Final = TaskExercise(
             "asks-what-always-answers",
             lambda s: (
                 all(get_ping_score(s, node) >= 1000 for node in NODES)
-                and bool(list_locations(s, "httpd"))
+                and bool(predicates.list_locations(s, "httpd"))
                 and not follows_connectivity(s)
             ),
             Message("Both nodes reach what they ping. Would they not reach it just the same if the gateway were gone?"),
@@ -228,17 +224,17 @@ NETWORK: Final = TaskExercise(
 
 def get_ping_score(session: Session, node: str) -> int:
     """Return the node's ping attribute, or 0 if it is unset or not a number."""
-    text = get_node_attribute(session, node, "default_ping_set")
+    text = predicates.get_node_attribute(session, node, "default_ping_set")
     return int(text) if text.isdecimal() else 0
 
 
 def follows_connectivity(session: Session) -> bool:
     """Return whether the site moves when only its node loses the gateway."""
-    node = get_site_node(session)
+    node = predicates.get_site_node(session)
     if not node:
         return False
     after = simulate(session, {"fault": "unreachable", "node": node, "host": "192.168.0.1"}, {"wait": 60})
-    return get_site_node(after) not in (node, "")
+    return predicates.get_site_node(after) not in (node, "")
 
 
 EXERCISES: Final = (NO_FAILOVER, HALF_ALIVE, NETWORK)

@@ -11,7 +11,7 @@ from hasim.lab import kernel
 from hasim.session import Session
 
 if TYPE_CHECKING:
-    from hasim.tools.completion import CompletionContext
+    from hasim.tools.completion import NodeCompletionSource
 
 MAGIC = "%%on"
 _COMPLETION_TYPES = {"command": "function", "option": "param", "node": "instance", "name": "instance", "path": "path"}
@@ -28,11 +28,11 @@ def locate_cursor(text: str, cursor: int) -> tuple[list[str], str, int] | None:
     return header.split()[1:], text[begin : end if end >= 0 else len(text)], cursor - begin
 
 
-def _create_context(session: Session, nodes: list[str]) -> CompletionContext | None:
-    from hasim.tools.completion import CompletionContext
+def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
+    from hasim.tools.completion import NodeCompletionSource
 
     node = next((name for name in nodes if name in session.machines), None)
-    return CompletionContext(session.world, node) if node is not None else None
+    return NodeCompletionSource(session.world, node) if node is not None else None
 
 
 def match_completions(context: CompletionContext) -> Any:

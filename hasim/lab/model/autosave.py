@@ -18,16 +18,7 @@ from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
-from hasim.session import ReplayError, Session, SessionError
-from hasim.session.autosave_journal import (
-    LEARNER_KEYS,
-    AutosaveJournal,
-    BranchLog,
-    JournalConflictError,
-    JournalContents,
-    SavedState,
-    has_same_start,
-)
+from hasim.session import ReplayError, Session, SessionError, autosave_journal
 from hasim.session.inputs import CHECKSUM_KEY
 
 ProgressCallback = Callable[[int, int], None]
@@ -59,8 +50,8 @@ class Autosave:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang
-        self.journal = AutosaveJournal(path)
-        self.resumable: JournalContents | None = None
+        self.journal = autosave_journal.AutosaveJournal(path)
+        self.resumable: autosave_journal.JournalContents | None = None
         self.messages: list[str] = []
         self.error = ""
         self._watched: list[Session] = []
@@ -75,7 +66,9 @@ class Autosave:
     @property
     def has_other_start(self) -> bool:
         """Whether the resumable session has another initial state than the current one."""
-        return self.resumable is not None and not has_same_start(self.resumable.header, self._state.session.header)
+        return self.resumable is not None and not autosave_journal.has_same_start(
+            self.resumable.header, self._state.session.header
+        )
 
     @property
     def file_name(self) -> str:
@@ -141,7 +134,7 @@ class Autosave:
         if self.resumable is None and (self._written or _has_inputs(saved)):
             self._write(saved)
 
-    def _write(self, saved: SavedState) -> None:
+    def _write(self, saved: autosave_journal.SavedState) -> None:
         try:
             self._write_journal(saved)
         except (OSError, ValueError) as error:  # ValueError: a text that cannot be encoded
@@ -149,11 +142,11 @@ class Autosave:
         else:
             self.error, self._written = "", True
 
-    def _write_journal(self, saved: SavedState) -> None:
+    def _write_journal(self, saved: autosave_journal.SavedState) -> None:
         """Write the file, or switch to another name if another kernel is using it."""
         try:
             self.journal.save(saved)
-        except JournalConflictError:
+        except autosave_journal.JournalConflictError:
             self.journal = self.journal.save_to_sibling(saved)
             self.messages.append(translate("keep.claimed", self._lang, file=self.file_name))
 
@@ -211,41 +204,43 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
     )
 
 
-def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> SavedState:
+def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:
     """Convert the branches to the form in which they are saved."""
     logs = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
     shown = logs.pop(branches.name)
-    return SavedState(header, shown, tuple(logs.values()))
+    return autosave_journal.SavedState(header, shown, tuple(logs.values()))
 
 
-def _build_branch_log(name: str, session: Session) -> BranchLog:
+def _build_branch_log(name: str, session: Session) -> autosave_journal.BranchLog:
     done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
-    return BranchLog(name, done, undone)
+    return autosave_journal.BranchLog(name, done, undone)
 
 
-def _has_inputs(saved: SavedState) -> bool:
+def _has_inputs(saved: autosave_journal.SavedState) -> bool:
     logs = (saved.current, *saved.others)
-    return any(name in saved.header for name in LEARNER_KEYS) or any(log.done or log.undone for log in logs)
+    return any(name in saved.header for name in autosave_journal.LEARNER_KEYS) or any(
+        log.done or log.undone for log in logs
+    )
 
 
-def is_prefix_of(saved: SavedState, contents: JournalContents) -> bool:
+def is_prefix_of(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
     """Return whether the file starts with these inputs and has more inputs or metadata, as after Run All."""
     done = [session_input.to_json() for session_input in saved.current.done]
     more = len(done) < contents.input_count or any(name not in saved.header for name in contents.learner_metadata)
-    later = has_same_start(saved.header, contents.header) and more
+    later = autosave_journal.has_same_start(saved.header, contents.header) and more
     return not saved.others and later and done == list(contents.done[: len(done)])
 
 
-def _is_same(saved: SavedState, contents: JournalContents) -> bool:
+def _is_same(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
     return (
-        has_same_start(saved.header, contents.header)
+        autosave_journal.has_same_start(saved.header, contents.header)
         and not saved.others
         and [session_input.to_json() for session_input in saved.current.done] == list(contents.done)
     )
 
 
 def restore_branches(
-    contents: JournalContents, header: Mapping[str, Any], lang: str, progress: ProgressCallback
+    contents: autosave_journal.JournalContents, header: Mapping[str, Any], lang: str, progress: ProgressCallback
 ) -> BranchSet:
     """Replay the branches of a file. Raises ReplayError if only part of the current branch can be replayed."""
     current = Session.from_header(header)

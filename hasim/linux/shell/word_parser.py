@@ -5,15 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.linux.shell.syntax_tree import (
-    ArithmeticExpansion,
-    CommandList,
-    CommandSubstitution,
-    LiteralText,
-    ParameterExpansion,
-    Part,
-    Word,
-)
+from hasim.linux.shell import syntax_tree
 
 _ENDS = frozenset(" \t\n;&|<>()")
 _NAME = re.compile(r"[A-Za-z_]\w*|[0-9?$#@*!-]")
@@ -42,7 +34,7 @@ _PARAMETER_OPERATORS = (
 _ANSI = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "e": "\x1b", "\\": "\\", "'": "'", '"': '"'}
 
 
-Parse = Callable[[str, int, bool], tuple[CommandList, int]]
+Parse = Callable[[str, int, bool], tuple[syntax_tree.CommandList, int]]
 """Parses the commands in a text from a position on; returns them and the position where they end.
 
 That is the end of the text or, if the third argument is true, the closing parenthesis.
@@ -69,24 +61,24 @@ class WordReader:
         self.place = place
         self.parse = parse
 
-    def read_word(self, ends: frozenset[str] = _ENDS) -> Word:
+    def read_word(self, ends: frozenset[str] = _ENDS) -> syntax_tree.Word:
         """Read the word at the current place, up to a character in ``ends``."""
-        parts: list[Part] = []
+        parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] not in ends:
             parts += self._piece()
         return _joined(parts)
 
-    def read_document(self) -> Word:
+    def read_document(self) -> syntax_tree.Word:
         """Read the whole text as the body of a here-document: expansions are made, quotes are ordinary characters."""
         return _joined(self._quoted_parts(None))
 
-    def _piece(self) -> list[Part]:
+    def _piece(self) -> list[syntax_tree.Part]:
         char = self.text[self.place]
         if char == "'":
             return [self._single()]
         if char == '"':
             self.place += 1
-            return self._quoted_parts('"') or [LiteralText("", True)]
+            return self._quoted_parts('"') or [syntax_tree.LiteralText("", True)]
         if char == "\\":
             return self._escape()
         if char == "$":
@@ -94,23 +86,23 @@ class WordReader:
         if char == "`":
             return [self._backquotes(False)]
         self.place += 1
-        return [LiteralText(char)]
+        return [syntax_tree.LiteralText(char)]
 
-    def _single(self) -> LiteralText:
+    def _single(self) -> syntax_tree.LiteralText:
         end = self.text.find("'", self.place + 1)
         if end < 0:
             raise make_unmatched_error("'")
         text, self.place = self.text[self.place + 1 : end], end + 1
-        return LiteralText(text, True)
+        return syntax_tree.LiteralText(text, True)
 
-    def _escape(self) -> list[Part]:
+    def _escape(self) -> list[syntax_tree.Part]:
         following = self.text[self.place + 1 : self.place + 2]
         self.place += 2
-        return [] if following == "\n" else [LiteralText(following or "\\", True)]
+        return [] if following == "\n" else [syntax_tree.LiteralText(following or "\\", True)]
 
-    def _quoted_parts(self, quote: str | None) -> list[Part]:
+    def _quoted_parts(self, quote: str | None) -> list[syntax_tree.Part]:
         """Read the text up to the closing double quote or, with ``quote`` None, all text as in a here-document."""
-        parts: list[Part] = []
+        parts: list[syntax_tree.Part] = []
         while self.place < len(self.text):
             char = self.text[self.place]
             if char == quote:
@@ -120,19 +112,19 @@ class WordReader:
                 following = self.text[self.place + 1]
                 self.place += 2
                 if following != "\n":
-                    parts.append(LiteralText(following, True))
+                    parts.append(syntax_tree.LiteralText(following, True))
             elif char == "$":
                 parts += self._dollar(True)
             elif char == "`":
                 parts.append(self._backquotes(True))
             else:
-                parts.append(LiteralText(char, True))
+                parts.append(syntax_tree.LiteralText(char, True))
                 self.place += 1
         if quote is not None:
             raise make_unmatched_error(quote)
         return parts
 
-    def _dollar(self, quoted: bool) -> list[Part]:
+    def _dollar(self, quoted: bool) -> list[syntax_tree.Part]:
         start = self.place
         rest = self.text[start + 1 : start + 3]
         if rest.startswith("(("):
@@ -140,7 +132,7 @@ class WordReader:
             if end is not None:
                 inner = WordReader(self.text[start + 3 : end], 0, self.parse).read_document()
                 self.place = end + 2
-                return [ArithmeticExpansion(inner, quoted)]
+                return [syntax_tree.ArithmeticExpansion(inner, quoted)]
         if rest.startswith("("):
             return [self._substitution(quoted)]
         if rest.startswith("{"):
@@ -154,24 +146,24 @@ class WordReader:
         name = _NAME.match(self.text, start + 1)
         if name is None:
             self.place += 1
-            return [LiteralText("$", quoted)]
+            return [syntax_tree.LiteralText("$", quoted)]
         self.place = name.end()
-        return [ParameterExpansion(name.group(), quoted)]
+        return [syntax_tree.ParameterExpansion(name.group(), quoted)]
 
-    def _substitution(self, quoted: bool) -> CommandSubstitution:
+    def _substitution(self, quoted: bool) -> syntax_tree.CommandSubstitution:
         body, self.place = self.parse(self.text, self.place + 2, True)
-        return CommandSubstitution(body, quoted)
+        return syntax_tree.CommandSubstitution(body, quoted)
 
-    def _backquotes(self, quoted: bool) -> CommandSubstitution:
+    def _backquotes(self, quoted: bool) -> syntax_tree.CommandSubstitution:
         match = re.compile(r"(?:[^`\\]|\\.)*", re.DOTALL).match(self.text, self.place + 1)
         end = match.end() if match else self.place
         if end >= len(self.text):
             raise make_unmatched_error("`")
         body = re.sub(r"\\([$`\\])", r"\1", self.text[self.place + 1 : end])
         self.place = end + 1
-        return CommandSubstitution(self.parse(body, 0, False)[0], quoted)
+        return syntax_tree.CommandSubstitution(self.parse(body, 0, False)[0], quoted)
 
-    def _braced(self, quoted: bool) -> ParameterExpansion:
+    def _braced(self, quoted: bool) -> syntax_tree.ParameterExpansion:
         start = self.place
         self.place += 2
         length = self.text.startswith("#", self.place) and not self.text.startswith("#}", self.place)
@@ -181,7 +173,7 @@ class WordReader:
         self.place = name.end()
         if self.text.startswith("[", self.place):
             raise UnsupportedSyntaxError("arrays")
-        argument: Word = ()
+        argument: syntax_tree.Word = ()
         if length:
             operator = "length"
         else:
@@ -195,15 +187,15 @@ class WordReader:
                 else ShellSyntaxError(f"{self.text[start:]}: bad substitution")
             )
         self.place += 1
-        return ParameterExpansion(name.group(), quoted, operator, argument)
+        return syntax_tree.ParameterExpansion(name.group(), quoted, operator, argument)
 
-    def _argument(self, quoted: bool) -> Word:
-        parts: list[Part] = []
+    def _argument(self, quoted: bool) -> syntax_tree.Word:
+        parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] != "}":
             parts += self._piece()
         return _joined(parts)
 
-    def _ansi(self) -> LiteralText:
+    def _ansi(self) -> syntax_tree.LiteralText:
         """Read ``$'...'``, with C's escapes."""
         text, self.place = "", self.place + 1
         while self.place < len(self.text) and self.text[self.place] != "'":
@@ -216,16 +208,20 @@ class WordReader:
         if self.place >= len(self.text):
             raise make_unmatched_error("'")
         self.place += 1
-        return LiteralText(text, True)
+        return syntax_tree.LiteralText(text, True)
 
 
-def _joined(parts: list[Part]) -> Word:
+def _joined(parts: list[syntax_tree.Part]) -> syntax_tree.Word:
     """Return the parts as a word, with adjacent literals of the same quoting merged."""
-    result: list[Part] = []
+    result: list[syntax_tree.Part] = []
     for part in parts:
         last = result[-1] if result else None
-        if isinstance(part, LiteralText) and isinstance(last, LiteralText) and part.quoted == last.quoted:
-            result[-1] = LiteralText(last.text + part.text, part.quoted)
+        if (
+            isinstance(part, syntax_tree.LiteralText)
+            and isinstance(last, syntax_tree.LiteralText)
+            and part.quoted == last.quoted
+        ):
+            result[-1] = syntax_tree.LiteralText(last.text + part.text, part.quoted)
         else:
             result.append(part)
     return tuple(result)

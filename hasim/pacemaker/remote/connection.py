@@ -12,15 +12,7 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
-from hasim.pacemaker import events
-from hasim.pacemaker.daemon_state import (
-    ControllerState,
-    OperationRequest,
-    RemoteConnection,
-    get_controller,
-    set_controller,
-    update_stack,
-)
+from hasim.pacemaker import daemon_state, events
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
 from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, list_controllers, log
@@ -40,15 +32,17 @@ LATE = 30
 """Time in ms from the result of an operation until its fail count has reached the CIB, as measured."""
 
 
-def get_connection(stage: MutableCluster, host: str, node: str) -> RemoteConnection | None:
+def get_connection(stage: MutableCluster, host: str, node: str) -> daemon_state.RemoteConnection | None:
     """Return the connection of the controller on ``host`` to a node; None if it has none."""
     controller = stage.stacks[host].controller
     return controller.connections.get(node) if controller is not None else None
 
 
-def _store_connection(stage: MutableCluster, host: str, node: str, connection: RemoteConnection | None) -> None:
-    kept = {name: other for name, other in get_controller(stage, host).connections.items() if name != node}
-    set_controller(stage, host, connections=kept if connection is None else {**kept, node: connection})
+def _store_connection(
+    stage: MutableCluster, host: str, node: str, connection: daemon_state.RemoteConnection | None
+) -> None:
+    kept = {name: other for name, other in daemon_state.get_controller(stage, host).connections.items() if name != node}
+    daemon_state.set_controller(stage, host, connections=kept if connection is None else {**kept, node: connection})
 
 
 def connect(stage: MutableCluster, host: str, node: str) -> None:
@@ -57,8 +51,8 @@ def connect(stage: MutableCluster, host: str, node: str) -> None:
     if remoted is None:
         return
     before = remoted.client
-    update_stack(stage, node, remoted=replace(remoted, client=host))
-    _store_connection(stage, host, node, RemoteConnection())
+    daemon_state.update_stack(stage, node, remoted=replace(remoted, client=host))
+    _store_connection(stage, host, node, daemon_state.RemoteConnection())
     old = get_connection(stage, before, node) if before not in ("", host) else None
     if old is not None and is_linked(stage, before, node):
         if old.awaited:
@@ -96,7 +90,9 @@ def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
         stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
 
 
-def _list_healthy_monitors(stage: MutableCluster, host: str, node: str) -> Iterator[tuple[OperationRequest, int]]:
+def _list_healthy_monitors(
+    stage: MutableCluster, host: str, node: str
+) -> Iterator[tuple[daemon_state.OperationRequest, int]]:
     """Return the recurring operations that the CIB shows as healthy on a node, with the times (ms) of their results."""
     for resource, history in get_history(stage, node, host).items():
         calls = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}
@@ -110,7 +106,7 @@ def _list_healthy_monitors(stage: MutableCluster, host: str, node: str) -> Itera
                 key = entry.get("transition-key") or ""
                 target = int(key.split(":")[2]) if key.count(":") >= 3 else 0
                 operation = entry.get("operation") or "monitor"
-                request = OperationRequest(
+                request = daemon_state.OperationRequest(
                     resource, kind, provider, type_, operation, interval, 0, key, target, call=calls[entry.id]
                 )
                 yield request, (int(entry.get("last-rc-change") or 0) - stage.start) * 1000
@@ -159,8 +155,8 @@ def mark_node_down(stage: MutableCluster, host: str, node: str, *, erase: bool =
 def _schedule_recheck(stage: MutableCluster, dc: str) -> None:
     """Schedule a recheck, at which the scheduler tries to reconnect to a node that has left."""
     wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or RECHECK
-    stage.cancel(get_controller(stage, dc).recheck)
-    set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
+    stage.cancel(daemon_state.get_controller(stage, dc).recheck)
+    daemon_state.set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
 
 
 def record_fencing(stage: MutableCluster, dc: str, node: str) -> bool:
@@ -217,7 +213,7 @@ def _mark_broken(stage: MutableCluster, host: str, node: str) -> None:
         if monitor.request.resource == node:
             stage.cancel(monitor.event)
             recurring[name] = replace(monitor, event=stage.schedule(0, events.MonitorDue(name), host))
-    update_stack(stage, host, executor=replace(executor, recurring=recurring))
+    daemon_state.update_stack(stage, host, executor=replace(executor, recurring=recurring))
 
 
 @on(events.OperationResultRecorded)
@@ -257,7 +253,7 @@ def mark_guests_down(stage: MutableCluster, event: ScheduledEvent[events.GuestsF
 @on(events.ControllerExited)
 def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
     """Close the connections of a controller that has died, as the kernel would."""
-    controller: ControllerState = event.data.controller
+    controller: daemon_state.ControllerState = event.data.controller
     for node in controller.connections:
         remoted = stage.stacks[node].remoted if node in stage.stacks else None
         if remoted is not None and remoted.client == event.node:

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
-from hasim.tools.crmsh import constraint_references
+from hasim.tools.crmsh import constraint_references, properties
 from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
 from hasim.tools.crmsh.create import merge_elements
 from hasim.tools.crmsh.diagnostics import DiagnosticList
@@ -18,14 +18,6 @@ from hasim.tools.crmsh.draft_cib import DraftCib, Key
 from hasim.tools.crmsh.duration import parse_milliseconds
 from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS
-from hasim.tools.crmsh.properties import (
-    CLONE_META,
-    GROUP_META,
-    MASTER_META,
-    PROPERTIES,
-    RESOURCE_META,
-    WRITTEN_PROPERTIES,
-)
 
 NO_INTERVAL = ("start", "stop", "promote", "demote")
 _AUTOMATIC = ("action", "port")
@@ -131,7 +123,7 @@ class ObjectValidator:
                 users.setdefault((agent_name, name, value), []).append(item.id)
 
     def _check_primitive(self, item: CibObject) -> int:
-        worst = self._check_meta(item, RESOURCE_META)
+        worst = self._check_meta(item, properties.RESOURCE_META)
         expanded = expand_template(self.draft, item.element)
         if expanded is None:
             self.messages.error(f"{item.element.get('template')}: no such resource template")
@@ -246,8 +238,12 @@ class ObjectValidator:
         return worst
 
     def _check_container(self, item: CibObject) -> int:
-        allowed = {"group": GROUP_META, "clone": CLONE_META, "ms": (*CLONE_META, *MASTER_META)}[item.kind.keyword]
-        return self._check_meta(item, (*RESOURCE_META, *allowed))
+        allowed = {
+            "group": properties.GROUP_META,
+            "clone": properties.CLONE_META,
+            "ms": (*properties.CLONE_META, *properties.MASTER_META),
+        }[item.kind.keyword]
+        return self._check_meta(item, (*properties.RESOURCE_META, *allowed))
 
     def _is_node(self, name: str) -> bool:
         return name.lower() in (node_name.lower() for node_name in self.draft.inventory.node_names)
@@ -290,8 +286,8 @@ class ObjectValidator:
         if item.kind.keyword == "property":
             if item.id != item.kind.default_id:
                 return 0
-            return self._check_names(item.id, item.element, (*PROPERTIES, *WRITTEN_PROPERTIES))
-        known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else RESOURCE_META
+            return self._check_names(item.id, item.element, (*properties.PROPERTIES, *properties.WRITTEN_PROPERTIES))
+        known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else properties.RESOURCE_META
         return self._check_names(item.id, item.element, known)
 
     def _check_topology(self, item: CibObject) -> int:

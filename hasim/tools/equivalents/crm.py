@@ -9,33 +9,26 @@ from hasim.tools.crm_resource.program import find_active_nodes
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
 from hasim.tools.crmsh.parser.tokenizer import tokenize
 from hasim.tools.crmsh.schema import CibSchema
-from hasim.tools.equivalents.changes import (
-    AttributeChange,
-    AttributeKind,
-    ConstraintClearing,
-    ContainerCreation,
-    ContainerRemoval,
-    ObjectCreation,
-    ObjectDeletion,
-    ObjectReplacement,
-    OperationChange,
-    SectionReplacement,
-)
+from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.config_equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 from hasim.tools.equivalents.low_level import LowLevelGenerator, get_node_name, match_move_or_ban
 
-_SET_VERBS = {AttributeKind.PARAMETER: "param", AttributeKind.META: "meta", AttributeKind.UTILIZATION: "utilization"}
+_SET_VERBS = {
+    changes.AttributeKind.PARAMETER: "param",
+    changes.AttributeKind.META: "meta",
+    changes.AttributeKind.UTILIZATION: "utilization",
+}
 _DEFAULT_SETS = {
-    AttributeKind.PROPERTY: "cib-bootstrap-options",
-    AttributeKind.RSC_DEFAULT: "rsc-options",
-    AttributeKind.OP_DEFAULT: "op-options",
+    changes.AttributeKind.PROPERTY: "cib-bootstrap-options",
+    changes.AttributeKind.RSC_DEFAULT: "rsc-options",
+    changes.AttributeKind.OP_DEFAULT: "op-options",
 }
 _KEYWORDS = {
-    AttributeKind.PROPERTY: "property",
-    AttributeKind.RSC_DEFAULT: "rsc_defaults",
-    AttributeKind.OP_DEFAULT: "op_defaults",
+    changes.AttributeKind.PROPERTY: "property",
+    changes.AttributeKind.RSC_DEFAULT: "rsc_defaults",
+    changes.AttributeKind.OP_DEFAULT: "op_defaults",
 }
 _META_VERBS = {
     ("target-role", "Started"): "start",
@@ -65,7 +58,7 @@ class CrmGenerator(HighLevelGenerator):
             descendant.tag in ("resource_ref", "obj_ref") and descendant.id in ids for descendant in parts
         )
 
-    def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
+    def _unwrap(self, change: changes.ContainerRemoval) -> list[ShellCommand]:
         """Use `crm configure delete` only where it has the same effect.
 
         It moves the members to the end of the resources, and changes constraints and tags that refer to the container.
@@ -75,14 +68,14 @@ class CrmGenerator(HighLevelGenerator):
             return self._fall_back(change)
         return [make_command("crm", "configure", "delete", change.element.id)]
 
-    def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
+    def _clear(self, change: changes.ConstraintClearing) -> list[ShellCommand]:
         return [make_command("crm", "resource", "clear", change.resource)]
 
-    def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
+    def _wrap(self, change: changes.ContainerCreation) -> list[ShellCommand]:
         members = {child.id for child in change.element.children}
         return self._fall_back(change) if self._is_referenced(members) else [self._format_statement(change.element)]
 
-    def _change_value(self, change: AttributeChange) -> list[ShellCommand]:
+    def _change_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         if change.kind in _KEYWORDS:
             if change.new is None:
                 return self._fall_back(change)
@@ -93,17 +86,17 @@ class CrmGenerator(HighLevelGenerator):
             return [self._set_node_value(change)]
         return self._set_resource_value(change)
 
-    def _set_node_value(self, change: AttributeChange) -> ShellCommand:
+    def _set_node_value(self, change: changes.AttributeChange) -> ShellCommand:
         node = get_node_name(self.cib, change.owner)
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
-        if change.kind is AttributeKind.NODE_UTILIZATION:
+        if change.kind is changes.AttributeKind.NODE_UTILIZATION:
             return make_command("crm", "node", "utilization", node, *words)
         verb = self._find_node_verb(change)
         if verb is not None:
             return make_command("crm", "node", verb, node)
         return make_command("crm", "node", "attribute", node, *words)
 
-    def _set_resource_value(self, change: AttributeChange) -> list[ShellCommand]:
+    def _set_resource_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         verb = self._find_meta_verb(change)
         if verb:
             return [make_command("crm", "resource", verb, change.owner)]
@@ -113,9 +106,9 @@ class CrmGenerator(HighLevelGenerator):
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
         return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
-    def _find_meta_verb(self, change: AttributeChange) -> str:
+    def _find_meta_verb(self, change: changes.AttributeChange) -> str:
         """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
-        if change.kind is not AttributeKind.META:
+        if change.kind is not changes.AttributeKind.META:
             return ""
         value = change.new
         if value is None:
@@ -125,7 +118,7 @@ class CrmGenerator(HighLevelGenerator):
         verb = _META_VERBS.get((change.name, value), "")
         return verb if self._affects_only_itself(change) else ""
 
-    def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
+    def _change_operation(self, change: changes.OperationChange) -> list[ShellCommand]:
         old, new = change.old, change.new
         if old is None and new is not None and set(new.attributes) <= {"id", "name", "interval", "timeout"}:
             if new.get("name") == "monitor" and new.get("interval"):
@@ -144,7 +137,7 @@ class CrmGenerator(HighLevelGenerator):
             path = f"{change.resource}.{task}.{interval}"
         return [make_command("crm", "configure", "set", f"{path}.{name}", text) for name, text in changed.items()]
 
-    def _create(self, change: ObjectCreation) -> list[ShellCommand]:
+    def _create(self, change: changes.ObjectCreation) -> list[ShellCommand]:
         move_or_ban = match_move_or_ban(self.cib, change)
         if move_or_ban is not None:
             verb, resource, node = move_or_ban
@@ -179,21 +172,21 @@ class CrmGenerator(HighLevelGenerator):
             return make_command("crm", "configure", "xml", text.removeprefix("xml "), native=False)
         return make_command("crm", "configure", *(word.text for word in tokenize(text.split("\n")[-1])))
 
-    def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
+    def _delete(self, change: changes.ObjectDeletion) -> list[ShellCommand]:
         if change.section in ("fencing-topology", "nodes"):
             return self._fall_back(change)
         members = [descendant.id for descendant in change.element.walk() if descendant.tag in ("primitive", "group")]
         return [make_command("crm", "configure", "delete", *dict.fromkeys((*reversed(members), change.element.id)))]
 
-    def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
-        created = ObjectCreation(change.section, change.new)
+    def _replace(self, change: changes.ObjectReplacement) -> list[ShellCommand]:
+        created = changes.ObjectCreation(change.section, change.new)
         if change.section == "constraints":
             if match_move_or_ban(self.cib, created) is not None:
                 return self._create(created)
-            return [*self._delete(ObjectDeletion(change.section, change.old)), *self._create(created)]
+            return [*self._delete(changes.ObjectDeletion(change.section, change.old)), *self._create(created)]
         return self._fall_back(change)
 
-    def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
+    def _replace_section(self, change: changes.SectionReplacement) -> list[ShellCommand]:
         known = self.cib.section(change.name).children
         if change.name == "fencing-topology" and change.new is not None and not known:
             return [self._format_statement(change.new)]

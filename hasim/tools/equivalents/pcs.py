@@ -5,18 +5,7 @@ from __future__ import annotations
 from hasim.cib import Element
 from hasim.tools.crmsh.agents import get_resource_agent
 from hasim.tools.crmsh.properties import PROPERTIES
-from hasim.tools.equivalents.changes import (
-    AttributeChange,
-    AttributeKind,
-    ConstraintClearing,
-    ContainerCreation,
-    ContainerRemoval,
-    ObjectCreation,
-    ObjectDeletion,
-    ObjectReplacement,
-    OperationChange,
-    SectionReplacement,
-)
+from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.config_equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
@@ -31,8 +20,8 @@ from hasim.tools.equivalents.pcs_resources import (
 )
 
 _DEFAULTS = {
-    AttributeKind.RSC_DEFAULT: ["resource", "defaults"],
-    AttributeKind.OP_DEFAULT: ["resource", "op", "defaults"],
+    changes.AttributeKind.RSC_DEFAULT: ["resource", "defaults"],
+    changes.AttributeKind.OP_DEFAULT: ["resource", "op", "defaults"],
 }
 _NODE_VERBS = {("standby", True): "standby", ("standby", False): "unstandby"}
 _NODE_VERBS |= {("maintenance", True): "maintenance", ("maintenance", False): "unmaintenance"}
@@ -51,11 +40,11 @@ class PcsGenerator(HighLevelGenerator):
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
 
-    def _change_value(self, change: AttributeChange) -> list[ShellCommand]:
+    def _change_value(self, change: changes.AttributeChange) -> list[ShellCommand]:
         value = f"{change.name}={change.new or ''}"
         if change.new == "":  # pcs would delete the value instead
             return self._fall_back(change)
-        if change.kind is AttributeKind.PROPERTY:
+        if change.kind is changes.AttributeKind.PROPERTY:
             return [_set_property(change)]
         if change.kind in _DEFAULTS:
             return [make_command("pcs", *_DEFAULTS[change.kind], "update", value)]
@@ -63,21 +52,21 @@ class PcsGenerator(HighLevelGenerator):
             return [self._set_node_value(change, value)]
         return self._set_resource_value(change, value)
 
-    def _set_node_value(self, change: AttributeChange, value: str) -> ShellCommand:
+    def _set_node_value(self, change: changes.AttributeChange, value: str) -> ShellCommand:
         node = get_node_name(self.cib, change.owner)
-        if change.kind is AttributeKind.NODE_UTILIZATION:
+        if change.kind is changes.AttributeKind.NODE_UTILIZATION:
             return make_command("pcs", "node", "utilization", node, value)
         verb = self._find_node_verb(change)
         if verb is not None:
             return make_command("pcs", "node", verb, node)
         return make_command("pcs", "node", "attribute", node, value)
 
-    def _set_resource_value(self, change: AttributeChange, value: str) -> list[ShellCommand]:
+    def _set_resource_value(self, change: changes.AttributeChange, value: str) -> list[ShellCommand]:
         resource = self.get_resource(change.owner)
         noun = get_pcs_noun(resource)
-        if change.kind is AttributeKind.UTILIZATION:
+        if change.kind is changes.AttributeKind.UTILIZATION:
             return [make_command("pcs", "resource", "utilization", change.owner, value)]
-        if change.kind is AttributeKind.META:
+        if change.kind is changes.AttributeKind.META:
             verb = self._find_meta_verb(change)
             if verb:
                 return [make_command("pcs", noun if verb in ("enable", "disable") else "resource", verb, change.owner)]
@@ -91,7 +80,7 @@ class PcsGenerator(HighLevelGenerator):
         )
         return [make_command("pcs", noun, "update", change.owner, value, *force)]
 
-    def _find_meta_verb(self, change: AttributeChange) -> str:
+    def _find_meta_verb(self, change: changes.AttributeChange) -> str:
         """Return the verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
         resource = self.get_resource(change.owner)
         if not self._affects_only_itself(change):
@@ -106,7 +95,7 @@ class PcsGenerator(HighLevelGenerator):
             value = default
         return _META_VERBS.get((change.name, value or ""), "")
 
-    def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
+    def _change_operation(self, change: changes.OperationChange) -> list[ShellCommand]:
         head = ["pcs", "resource", "op"]
         if change.new is None:
             assert change.old is not None
@@ -119,7 +108,7 @@ class PcsGenerator(HighLevelGenerator):
         noun = get_pcs_noun(self.get_resource(change.resource))
         return [make_command("pcs", noun, "update", change.resource, "op", name, *words, *lost)]
 
-    def _create(self, change: ObjectCreation) -> list[ShellCommand]:
+    def _create(self, change: changes.ObjectCreation) -> list[ShellCommand]:
         element = change.element
         if change.section == "constraints":
             move_or_ban = match_move_or_ban(self.cib, change)
@@ -138,7 +127,7 @@ class PcsGenerator(HighLevelGenerator):
             return [_format_level("add", element) or self._fall_back(change)[0]]
         return self._fall_back(change)
 
-    def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
+    def _delete(self, change: changes.ObjectDeletion) -> list[ShellCommand]:
         if change.section == "constraints":
             return [make_command("pcs", "constraint", "delete", change.element.id)]
         if change.section == "tags":
@@ -149,29 +138,33 @@ class PcsGenerator(HighLevelGenerator):
             return [make_command("pcs", get_pcs_noun(change.element), "delete", change.element.id)]
         return self._fall_back(change)
 
-    def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
-        created = ObjectCreation(change.section, change.new)
+    def _replace(self, change: changes.ObjectReplacement) -> list[ShellCommand]:
+        created = changes.ObjectCreation(change.section, change.new)
         if change.section == "constraints":
             commands = self._create(created)
             if all(command.native for command in commands):
                 moved = match_move_or_ban(self.cib, created) is not None
-                return commands if moved else [*self._delete(ObjectDeletion(change.section, change.old)), *commands]
+                return (
+                    commands
+                    if moved
+                    else [*self._delete(changes.ObjectDeletion(change.section, change.old)), *commands]
+                )
         return self._fall_back(change)
 
-    def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
+    def _clear(self, change: changes.ConstraintClearing) -> list[ShellCommand]:
         return [make_command("pcs", "resource", "clear", change.resource)]
 
-    def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
+    def _wrap(self, change: changes.ContainerCreation) -> list[ShellCommand]:
         return build_container_commands(change.element) or self._fall_back(change)
 
-    def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
+    def _unwrap(self, change: changes.ContainerRemoval) -> list[ShellCommand]:
         """Use `ungroup` and `unclone` only where it is right that they move the members to the end of the resources."""
         if not change.at_end and self.cib.resources.children[-1].id != change.element.id:
             return self._fall_back(change)
         verb = "ungroup" if change.element.tag == "group" else "unclone"
         return [make_command("pcs", "resource", verb, change.element.id)]
 
-    def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
+    def _replace_section(self, change: changes.SectionReplacement) -> list[ShellCommand]:
         known = self.cib.section(change.name).children
         if change.name == "fencing-topology" and change.new is not None and not known:
             commands = [_format_level("add", level) for level in change.new.all("fencing-level")]
@@ -180,7 +173,7 @@ class PcsGenerator(HighLevelGenerator):
         return self._fall_back(change)
 
 
-def _set_property(change: AttributeChange) -> ShellCommand:
+def _set_property(change: changes.AttributeChange) -> ShellCommand:
     if change.new is None:
         return make_command("pcs", "property", "unset", change.name)
     force = [] if change.name in PROPERTIES else ["--force"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.tools.completion import CompletionContext, complete, get_help_at
+from hasim.tools.completion import NodeCompletionSource, complete, get_help_at
 
 
 @pytest.fixture
@@ -97,7 +97,7 @@ def test_unsupported_features_are_rejected_by_name(tutorial: Session) -> None:
 
 
 def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> None:
-    scene = CompletionContext(tutorial.world, "node1")
+    scene = NodeCompletionSource(tutorial.world, "node1")
     for line, wanted in [
         ("pcs resource mo", {"move", "move-with-constraint"}),
         ("pcs -f x.xml constraint loc", {"location"}),

@@ -8,15 +8,7 @@ from dataclasses import dataclass, field
 
 from hasim.linux.execution_budget import spend
 from hasim.linux.posix_regex import AWK, PatternError, PosixRegex, RegexMatch, compile_regex
-from hasim.linux.programs.text.awk_values import (
-    AwkError,
-    InputText,
-    Value,
-    format_printf,
-    to_number,
-    to_string,
-    truncate,
-)
+from hasim.linux.programs.text import awk_values
 
 
 class NextRecord(Exception):
@@ -47,10 +39,10 @@ class AwkRuntime:
     """
 
     out: Callable[[str], None]
-    variables: dict[str, Value] = field(
+    variables: dict[str, awk_values.Value] = field(
         default_factory=lambda: {"FS": " ", "OFS": " ", "ORS": "\n", "SUBSEP": "\x1c", "NR": 0.0, "FNR": 0.0, "NF": 0.0}
     )
-    arrays: dict[str, dict[str, Value]] = field(default_factory=dict)
+    arrays: dict[str, dict[str, awk_values.Value]] = field(default_factory=dict)
     fields: list[str] = field(default_factory=list)
     record: str = ""
     stale: bool = False
@@ -58,7 +50,7 @@ class AwkRuntime:
     def read(self, line: str) -> None:
         """Set the current record and split it into fields."""
         self.record, self.stale = line, False
-        self.fields = self.split(line, to_string(self.variables["FS"]))
+        self.fields = self.split(line, awk_values.to_string(self.variables["FS"]))
         self.variables["NF"] = float(len(self.fields))
 
     def split(self, line: str, separator: str) -> list[str]:
@@ -84,30 +76,30 @@ class AwkRuntime:
         try:
             return compile_regex(source, AWK)
         except PatternError as fault:
-            raise AwkError(f"fatal: {fault}: /{source}/") from None
+            raise awk_values.AwkError(f"fatal: {fault}: /{source}/") from None
 
-    def get(self, index: int) -> Value:
+    def get(self, index: int) -> awk_values.Value:
         """The value of a field; field 0 is the whole record."""
         if index < 0:
-            raise AwkError(f"fatal: attempt to access field {index}")
+            raise awk_values.AwkError(f"fatal: attempt to access field {index}")
         if index == 0:
             if self.stale:
-                self.record, self.stale = to_string(self.variables["OFS"]).join(self.fields), False
-            return InputText(self.record)
-        return InputText(self.fields[index - 1]) if index <= len(self.fields) else InputText("")
+                self.record, self.stale = awk_values.to_string(self.variables["OFS"]).join(self.fields), False
+            return awk_values.InputText(self.record)
+        return awk_values.InputText(self.fields[index - 1]) if index <= len(self.fields) else awk_values.InputText("")
 
-    def put(self, index: int, value: Value) -> None:
+    def put(self, index: int, value: awk_values.Value) -> None:
         """Set a field, or with index 0 the whole record."""
         if index == 0:
-            self.read(to_string(value))
+            self.read(awk_values.to_string(value))
             return
         spend(1, 8 * max(index - len(self.fields), 0))
         self.fields += [""] * (index - len(self.fields))
-        self.fields[index - 1] = to_string(value)
+        self.fields[index - 1] = awk_values.to_string(value)
         self.variables["NF"] = float(len(self.fields))
         self.stale = True
 
-    def get_array(self, name: str) -> dict[str, Value]:
+    def get_array(self, name: str) -> dict[str, awk_values.Value]:
         """The array of that name, which is created if it is missing."""
         return self.arrays.setdefault(name, {})
 
@@ -132,24 +124,28 @@ def _substr(value: str, start: float, length: float | None) -> str:
     return value[max(first - 1, 0) : max(last - 1, 0)]
 
 
-def call(run: AwkRuntime, name: str, arguments: list[Value]) -> Value:
+def call(run: AwkRuntime, name: str, arguments: list[awk_values.Value]) -> awk_values.Value:
     """Call a built-in function that changes none of its arguments."""
-    texts = [to_string(argument) for argument in arguments]
+    texts = [awk_values.to_string(argument) for argument in arguments]
     if name == "length":
-        return float(len(texts[0] if texts else to_string(run.get(0))))
+        return float(len(texts[0] if texts else awk_values.to_string(run.get(0))))
     if name == "substr":
-        return _substr(texts[0], to_number(arguments[1]), to_number(arguments[2]) if len(arguments) > 2 else None)
+        return _substr(
+            texts[0],
+            awk_values.to_number(arguments[1]),
+            awk_values.to_number(arguments[2]) if len(arguments) > 2 else None,
+        )
     if name == "index":
         return float(texts[0].find(texts[1]) + 1)
     if name in ("toupper", "tolower"):
         return texts[0].upper() if name == "toupper" else texts[0].lower()
     if name == "sprintf":
-        return format_printf(texts[0], arguments[1:])
+        return awk_values.format_printf(texts[0], arguments[1:])
     if name == "int":
-        return float(truncate(to_number(arguments[0])))
+        return float(awk_values.truncate(awk_values.to_number(arguments[0])))
     if name == "match":
         match = run.compile_regex(texts[1]).search(texts[0])
         run.variables["RSTART"] = float(match.start + 1) if match else 0.0
         run.variables["RLENGTH"] = float(match.end - match.start) if match else -1.0
         return run.variables["RSTART"]
-    raise AwkError(f"hasim does not model awk's function {name}", 3)
+    raise awk_values.AwkError(f"hasim does not model awk's function {name}", 3)

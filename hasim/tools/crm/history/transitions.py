@@ -11,17 +11,9 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crm.arguments import parse_simulation_options
+from hasim.tools.crm.history import state
 from hasim.tools.crm.history.events import LoggedTransition
 from hasim.tools.crm.history.level import LEVEL
-from hasim.tools.crm.history.state import (
-    FOLDER,
-    HistoryState,
-    collect_events,
-    format_date,
-    format_datetime,
-    format_time,
-    read_scheduler_input,
-)
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crmsh.schema import CibSchema
@@ -41,11 +33,11 @@ def show_latest(shell: CrmShell, arguments: list[str]) -> bool:
 
 
 def _get_input_path(transition: LoggedTransition) -> str:
-    return f"{FOLDER}/{transition.dc}/pengine/{transition.name}.bz2"
+    return f"{state.FOLDER}/{transition.dc}/pengine/{transition.name}.bz2"
 
 
 def _find_by_index(shell: CrmShell, index: int) -> LoggedTransition | None:
-    report, events = collect_events(shell)
+    report, events = state.collect_events(shell)
     known = report.list_transitions(events)
     if len(known) >= abs(index):
         return known[index]
@@ -57,7 +49,7 @@ def _find_by_index(shell: CrmShell, index: int) -> LoggedTransition | None:
 
 def _select_transition(shell: CrmShell, word: str) -> LoggedTransition | None:
     """Find a transition by number, by index from the end (0, -1, ...) or by part of its file name."""
-    report, events = collect_events(shell)
+    report, events = state.collect_events(shell)
     known = report.list_transitions(events)
     if "pe-" in word:
         matches = [transition for transition in known if word in _get_input_path(transition)]
@@ -78,10 +70,10 @@ def _select_transition(shell: CrmShell, word: str) -> LoggedTransition | None:
 @LEVEL.command("transitions")
 def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
     """list transitions"""
-    report, events = collect_events(shell)
+    report, events = state.collect_events(shell)
     lines = [f"{'Time':<30}  {'Name':<15} {'Node':<15} Tags"]
     for transition in report.list_transitions(events):
-        span = f"{format_datetime(shell, transition.start)} - {format_time(shell, transition.end)}"
+        span = f"{state.format_datetime(shell, transition.start)} - {state.format_time(shell, transition.end)}"
         lines.append(f"{span}: {transition.name:<15} {transition.dc:<15} {' '.join(sorted(transition.tags))}")
     shell.console.page("\n".join(lines))
 
@@ -89,7 +81,7 @@ def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
 @LEVEL.command("peinputs", "[args ...]")
 def list_inputs(shell: CrmShell, arguments: list[str]) -> bool:
     """list the scheduler's inputs, with v who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
-    report, events = collect_events(shell)
+    report, events = state.collect_events(shell)
     known = report.list_transitions(events)
     words = list(arguments)
     while words and words[-1] == "v":
@@ -118,11 +110,11 @@ def _parse_range(span: str) -> list[int] | None:
 
 
 def _format_details(shell: CrmShell, transition: LoggedTransition) -> str:
-    cib = read_scheduler_input(shell, transition)
+    cib = state.read_scheduler_input(shell, transition)
     who = [cib.root.get(f"update-{name}") or f"no-{name}" for name in ("client", "user", "origin")]
     when = (
-        f"{format_date(shell, transition.start)} {format_time(shell, transition.start)} "
-        f"{format_time(shell, transition.end)}"
+        f"{state.format_date(shell, transition.start)} {state.format_time(shell, transition.start)} "
+        f"{state.format_time(shell, transition.end)}"
     )
     return f"{when}  {transition.name:<13} {who[0]:<10} {who[1]:<10} {who[2]}   {' '.join(sorted(transition.tags))}"
 
@@ -151,13 +143,15 @@ def show_transition(shell: CrmShell, arguments: list[str]) -> bool:
     if verb == "log":
         return _show_log(shell, transition, full_log=True)
     shell.console.info(f"running ptest with {_get_input_path(transition)}")
-    _simulate(shell, read_scheduler_input(shell, transition), options)
+    _simulate(shell, state.read_scheduler_input(shell, transition), options)
     return _show_log(shell, transition)
 
 
 def _save(shell: CrmShell, transition: LoggedTransition, name: str) -> bool:
     shell.console.info(f"transition {_get_input_path(transition)} saved to shadow {name}")
-    shell.context.files.write(get_shadow_path(shell.context, name), read_scheduler_input(shell, transition).text())
+    shell.context.files.write(
+        get_shadow_path(shell.context, name), state.read_scheduler_input(shell, transition).text()
+    )
     return True
 
 
@@ -173,15 +167,15 @@ def _simulate(shell: CrmShell, cib: Cib, options: list[str]) -> None:
 
 def _show_log(shell: CrmShell, transition: LoggedTransition, *, full_log: bool = False) -> bool:
     """Print the events of a transition with a summary or, with `full_log`, all log lines in its time span."""
-    report, events = collect_events(shell)
-    span = HistoryState(transition.start, transition.end, excluded=report.excluded)
+    report, events = state.collect_events(shell)
+    span = state.HistoryState(transition.start, transition.end, excluded=report.excluded)
     if not full_log:
-        head = f"Transition {transition.dc}:{transition.name} ({format_time(shell, transition.start)} -"
+        head = f"Transition {transition.dc}:{transition.name} ({state.format_time(shell, transition.start)} -"
         if transition.end is None:
             shell.console.out(f"{head} [unfinished])")
         else:
             counts = ", ".join(f"{number} {name}" for name, number in transition.counts.items())
-            shell.console.out(f"{head} {format_time(shell, transition.end)}):")
+            shell.console.out(f"{head} {state.format_time(shell, transition.end)}):")
             shell.console.out(f"\ttotal {sum(transition.counts.values())} actions: {counts}")
     lines = events.log if full_log else events.all
     shell.console.page(span.format_lines(line for line in lines if span.is_in_span(line)))
@@ -192,7 +186,7 @@ def _read_cib_at(shell: CrmShell, word: str) -> Cib | None:
     """Read the CIB of a transition, or the current one for ``live``. On failure, print an error and return None."""
     if word != "live":
         transition = _select_transition(shell, word)
-        return read_scheduler_input(shell, transition) if transition is not None else None
+        return state.read_scheduler_input(shell, transition) if transition is not None else None
     try:
         if shell.context.cluster.designated_controller():
             return shell.query_cib()

@@ -5,16 +5,9 @@ from __future__ import annotations
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.arguments import split_option
 from hasim.tools.pcs.command_registry import command, register_deprecated
+from hasim.tools.pcs.constraint import validation
 from hasim.tools.pcs.constraint.config_text import format_colocation, format_order
 from hasim.tools.pcs.constraint.general_commands import format_colocations, format_orders
-from hasim.tools.pcs.constraint.validation import (
-    add_constraint,
-    check_new_id,
-    check_resource,
-    is_score,
-    parse_options,
-    reject_duplicates,
-)
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids, make_unique_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -59,11 +52,11 @@ def add_colocation(run: Invocation, words: list[str]) -> None:
         )
     if not rest:
         raise PcsUsageError
-    if len(rest) > 1 and not is_score(rest[1]) and "=" not in rest[1]:
+    if len(rest) > 1 and not validation.is_score(rest[1]) and "=" not in rest[1]:
         other_role = _parse_role(run, rest.pop(0))
     other = rest.pop(0)
     score = rest.pop(0) if rest and "=" not in rest[0] else "INFINITY"
-    options = parse_options(rest)
+    options = validation.parse_options(rest)
     _add_colocation(run, (role, resource_id), (other_role, other), score, options)
 
 
@@ -71,11 +64,11 @@ def _add_colocation(
     run: Invocation, first: tuple[str, str], second: tuple[str, str], score: str, options: list[tuple[str, str]]
 ) -> None:
     cib, (role, resource_id), (other_role, other) = run.cib, first, second
-    check_resource(run, cib, resource_id)
-    check_resource(run, cib, other)
+    validation.check_resource(run, cib, resource_id)
+    validation.check_resource(run, cib, other)
     for name, value in options:
         if name == "id":
-            check_new_id(cib, value)
+            validation.check_new_id(cib, value)
     if role or other_role:
         role, other_role = role or "Started", other_role or "Started"
     attributes = {"rsc": resource_id, "with-rsc": other, "score": score}
@@ -88,8 +81,10 @@ def _add_colocation(
         constraint for constraint in cib.constraints.all("rsc_colocation") if constraint.first("resource_set") is None
     ]
     same = [constraint for constraint in others if _get_colocation_key(constraint) == _get_colocation_key(element)]
-    reject_duplicates(run, {constraint.id: format_colocation(constraint, with_ids=True) for constraint in same})
-    run.store(add_constraint(cib, element))
+    validation.reject_duplicates(
+        run, {constraint.id: format_colocation(constraint, with_ids=True) for constraint in same}
+    )
+    run.store(validation.add_constraint(cib, element))
 
 
 def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
@@ -158,8 +153,8 @@ def add_order(run: Invocation, words: list[str]) -> None:
 
 def _add_order(run: Invocation, resource_id: str, other: str, words: list[str]) -> None:
     cib = run.cib
-    check_resource(run, cib, resource_id)
-    check_resource(run, cib, other)
+    validation.check_resource(run, cib, resource_id)
+    validation.check_resource(run, cib, other)
     if _is_in_same_group(cib, resource_id, other):
         raise PcsError("Cannot create an order constraint for resources in the same group")
     options = _parse_order_options(cib, words)
@@ -171,9 +166,9 @@ def _add_order(run: Invocation, resource_id: str, other: str, words: list[str]) 
     element = Element("rsc_order", {"first": resource_id, "then": other, **dict(options)})
     others = [constraint for constraint in cib.constraints.all("rsc_order") if constraint.first("resource_set") is None]
     same = [constraint for constraint in others if _get_order_key(constraint) == _get_order_key(element)]
-    reject_duplicates(run, {constraint.id: format_order(constraint, with_ids=True) for constraint in same})
+    validation.reject_duplicates(run, {constraint.id: format_order(constraint, with_ids=True) for constraint in same})
     run.err(f"Adding {resource_id} {other} ({strength[0]}: {strength[1] or 'Mandatory'}) (Options: {shown})")
-    run.store(add_constraint(cib, element))
+    run.store(validation.add_constraint(cib, element))
 
 
 def _is_in_same_group(cib: Cib, resource_id: str, other: str) -> bool:
@@ -191,7 +186,7 @@ def _parse_order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
             continue
         name, value = split_option(word, allow_empty=False)
         if name == "id":
-            check_new_id(cib, value)
+            validation.check_new_id(cib, value)
         if name == "symmetrical":
             if value.lower() not in ("true", "false"):
                 raise PcsError(f"invalid symmetrical value '{value}', allowed values are: true, false")

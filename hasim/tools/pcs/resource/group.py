@@ -4,18 +4,11 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.schema.integrity import find_schema_violations
+from hasim.tools.pcs import lookup
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import find_id_error
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
-from hasim.tools.pcs.lookup import (
-    describe_tag,
-    find_any_resource,
-    find_defining_element,
-    find_parent,
-    find_resource,
-    list_members,
-)
 from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
 
@@ -33,13 +26,13 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
         raise PcsUsageError("you cannot specify both --before and --after")
     cib = run.cib
     neighbour = run.options.get("--after") or run.options.get("--before") or ""
-    if neighbour and find_defining_element(cib, neighbour) is None:
+    if neighbour and lookup.find_defining_element(cib, neighbour) is None:
         run.error(f"'{neighbour}' does not exist")
         run.raise_if_failed()
-    group = find_defining_element(cib, words[0])
+    group = lookup.find_defining_element(cib, words[0])
     if group is None and find_id_error(words[0], "group name"):
         run.error(find_id_error(words[0], "group name"))
-    elements = [find_defining_element(cib, resource_id) for resource_id in words[1:]]
+    elements = [lookup.find_defining_element(cib, resource_id) for resource_id in words[1:]]
     for id, element in zip(words[1:], elements, strict=True):
         if element is None:
             run.error(f"'{id}' does not exist")
@@ -58,13 +51,15 @@ def add_to_group(run: Invocation, words: list[str]) -> None:
 
 def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
     """Remove the groups that lost their last member; abort if anything still refers to one."""
-    emptied = [element for element in changed.resources.walk() if element.tag == "group" and not list_members(element)]
+    emptied = [
+        element for element in changed.resources.walk() if element.tag == "group" and not lookup.list_members(element)
+    ]
     for emptied_group in emptied:
-        changed = changed.edit(find_parent(changed, emptied_group) or emptied_group, None)
+        changed = changed.edit(lookup.find_parent(changed, emptied_group) or emptied_group, None)
     if emptied and find_schema_violations(changed):
         for emptied_group in emptied:
-            before = find_any_resource(run.cib, emptied_group.id)
-            inside = [member.id for member in list_members(before)] if before is not None else []
+            before = lookup.find_any_resource(run.cib, emptied_group.id)
+            inside = [member.id for member in lookup.list_members(before)] if before is not None else []
             plural = "s" if len(inside) > 1 else ""
             run.error(
                 f"Unable to move resource{plural} {format_quoted_list(inside)} "
@@ -81,12 +76,12 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
         if resource.tag not in ("primitive", "group", "clone", "master", "bundle"):
             run.error(f"'{resource.id}' is not a resource")
         elif resource.tag != "primitive":
-            kind = describe_tag(resource.tag)
+            kind = lookup.describe_tag(resource.tag)
             run.error(f"'{resource.id}' is {kind} resource, {resource.tag} resources cannot be put into a group")
         else:
-            container = find_parent(cib, resource)
+            container = lookup.find_parent(cib, resource)
             if container is not None and container.tag != "group":
-                kind = describe_tag(container.tag)
+                kind = lookup.describe_tag(container.tag)
                 run.error(
                     f"'{resource.id}' cannot be put into a group because its parent '{container.id}' is {kind} resource"
                 )
@@ -96,7 +91,7 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
     ids = [resource.id for resource in resources]
     if not ids:
         run.error(f"Cannot modify group '{group.id}', no resources to add or remove specified")
-    inside = [member.id for member in list_members(group)]
+    inside = [member.id for member in lookup.list_members(group)]
     duplicated = sorted({id for id in ids if ids.count(id) > 1})
     if duplicated:
         run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(duplicated)}")
@@ -120,11 +115,11 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
 
 def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbour: str, *, after: bool) -> Cib:
     """Return the CIB with the resources moved into the group, next to `neighbour` or at the end."""
-    if find_any_resource(cib, group.id) is None:
+    if lookup.find_any_resource(cib, group.id) is None:
         cib = cib.with_section(cib.resources.with_child(group))
     for resource in resources:
         cib = cib.edit(next(old for old in cib.resources.walk() if old is resource), None)
-    now = find_any_resource(cib, group.id)
+    now = lookup.find_any_resource(cib, group.id)
     assert now is not None
     at = len(now.children)
     if neighbour:
@@ -165,27 +160,27 @@ def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) 
 
     The group is deleted with its last member. Raises PcsError if all of several members would leave a cloned group.
     """
-    group = find_resource(cib, group_id, "group")
+    group = lookup.find_resource(cib, group_id, "group")
     if group is None:
         raise PcsError(f"Group '{group_id}' does not exist")
-    inside = {member.id: member for member in list_members(group)}
+    inside = {member.id: member for member in lookup.list_members(group)}
     missing = next((id for id in ids if id not in inside), None)
     if missing is not None:
         raise PcsError(f"Resource '{missing}' does not exist in group '{group_id}'")
     moved = [inside[id] for id in (ids or inside)]
-    container = find_parent(cib, group)
+    container = lookup.find_parent(cib, group)
     if container is not None and len(inside) > 1 and len(moved) == len(inside):
         raise PcsError("Cannot remove all resources from a cloned group")
     stays = container is not None and len(inside) == 1
     for member in moved:
         cib = cib.edit(member, None)
     if len(moved) == len(inside):
-        emptied = find_resource(cib, group_id, "group")
+        emptied = lookup.find_resource(cib, group_id, "group")
         assert emptied is not None
         cib = cib.edit(emptied, None)
         if stays:
             assert container is not None
-            clone = find_any_resource(cib, container.id)
+            clone = lookup.find_any_resource(cib, container.id)
             assert clone is not None
             cib = cib.edit(clone, clone.with_child(moved[0]))
         cib = remove_references(run, cib, group_id, verbose=True)
