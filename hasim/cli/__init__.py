@@ -122,7 +122,7 @@ def _dispatch(arguments: list[str]) -> int:
         parser.error("a command is required")
     from hasim.cli.cluster_tools import run_tool
 
-    return run_tool(name, rest)
+    return run_tool(name, rest, COMMANDS)
 
 
 def _build_main_parser() -> CommandParser:

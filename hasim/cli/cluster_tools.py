@@ -5,13 +5,15 @@ from __future__ import annotations
 import os
 import sys
 import time
+from collections.abc import Iterable
+from difflib import get_close_matches
 
 from hasim.cib import Dialect
 from hasim.cli.console import CommandError, ExitStatus, get_local_timezone
 from hasim.host_files import HostFiles, read_text, write_text
 
 
-def run_tool(name: str, arguments: list[str]) -> int:
+def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     """Run a cluster tool on the file named by ``CIB_file``, and save the file if the tool changed the CIB."""
     from hasim.linux.programs import registry
     from hasim.linux.programs.context import ProgramContext
@@ -19,7 +21,9 @@ def run_tool(name: str, arguments: list[str]) -> int:
 
     program = registry.lookup(name)
     if program is None:
-        raise CommandError(f"no such command or program: {name} (hasim --help lists them)", ExitStatus.USAGE)
+        matches = get_close_matches(name, list(commands), n=1)
+        hint = f"did you mean {matches[0]}?" if matches else "hasim --help lists them"
+        raise CommandError(f"no such command or program: {name} ({hint})", ExitStatus.USAGE)
     path = os.environ.get("CIB_file", "")
     try:
         dialect = Dialect.parse(os.environ.get("HASIM_DIALECT", "2.1"))

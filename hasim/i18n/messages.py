@@ -1,13 +1,16 @@
 """Look up and format translated messages."""
 
-from collections.abc import Iterable, Sequence
+import logging
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import reduce
 
-from hasim.i18n.catalog import load_catalog
+from hasim.i18n.catalog import PO_FILES, load_catalog
+
+logger = logging.getLogger(__name__)
 
 
 def translate(key: str, lang: str, **fields: object) -> str:
-    """Return a message in the given language, or in English if it is not translated.
+    """Return a message in the given language, or in English if its translation is missing or invalid.
 
     Parameters
     ----------
@@ -37,7 +40,18 @@ def translate(key: str, lang: str, **fields: object) -> str:
     """
     count = str(fields.get("count", 1))
     # gettext has plural rules for integers only. Other values, such as "1.5", take the form of 2.
-    return get_template(key, lang, int(count) if count.isdecimal() else 2).format_map(fields)
+    number = int(count) if count.isdecimal() else 2
+    return _format(get_template(key, lang, number), fields, lang, lambda: get_template(key, "en", number))
+
+
+def _format(template: str, fields: Mapping[str, object], lang: str, get_english: Callable[[], str]) -> str:
+    """Fill in a translation, or the English text if the translation's placeholders are invalid."""
+    try:
+        return template.format_map(fields)
+    except (LookupError, ValueError, AttributeError):
+        english = get_english().format_map(fields)  # Raises again if the caller is at fault.
+        logger.warning("%s: invalid placeholders in %r", PO_FILES[lang], template)
+        return english
 
 
 def get_template(key: str, lang: str, count: int = 1) -> str:
@@ -106,4 +120,4 @@ class Message:
 
     def render(self, lang: str) -> str:
         """Return the formatted text in `lang`, or in English if it is not translated."""
-        return load_catalog(lang).gettext(self.text).format_map(self.fields)
+        return _format(load_catalog(lang).gettext(self.text), self.fields, lang, lambda: self.text)

@@ -104,6 +104,11 @@ def test_an_unknown_program_is_named(capsys: pytest.CaptureFixture[str]) -> None
     assert "crm_nonsense" in only_line(capsys)
 
 
+def test_misspelled_command_gets_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
+    assert 64 == main(["chek"])
+    assert "did you mean check?" in only_line(capsys)
+
+
 def test_a_missing_cib_file_is_named(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CIB_file", "/nowhere/cib.xml")
     assert 66 == main(["crm_mon", "-1"])

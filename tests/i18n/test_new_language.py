@@ -138,3 +138,12 @@ def test_session_board_plots_and_command_line(tmp_path: Path) -> None:
     english = min((tmp_path / "notebooks" / "en").glob("*.ipynb"))
     assert f"pl/{english.name}" == result.stdout.splitlines()[-1]
     assert english.read_bytes() == (tmp_path / "lessons" / "pl" / english.name).read_bytes()
+
+
+@pytest.mark.parametrize("translation", ["Cofnij {wrong}", "Cofnij {", "Cofnij {0}"])
+def test_invalid_placeholders_fall_back_to_english(
+    translation: str, po_file: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    po_file.write_text(POLISH.replace("Cofnij", translation), encoding="utf-8")
+    assert translate("board.undo", "pl") == "Undo"
+    assert str(po_file) in caplog.text

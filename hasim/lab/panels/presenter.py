@@ -32,7 +32,7 @@ class PresenterPanel:
     def _switch(self, key: str) -> widgets.Checkbox:
         text = translate(f"teach.{key}", self._lang)
         made = widgets.Checkbox(description=text, indent=False, layout=widgets.Layout(width="auto", margin="2px 10px"))
-        made.add_class(f"hasim-{key}")
+        made.add_class(f"hasim-{key}-switch")
         made.observe(lambda event: setattr(self._controller, key, event["new"]), "value")
         return made
 

@@ -23,7 +23,8 @@ MAX_CAUSES = 5
 def render_import_notes(config: ImportedConfig, lang: str) -> str:
     """Render the format of a configuration, whether it can be simulated, and its import notes."""
     mode = "own.live" if config.mode is ImportMode.LIVE else "own.static"
-    nodes, resources = len(config.nodes), config.resource_count
+    nodes = translate("own.count.nodes", lang, count=len(config.nodes))
+    resources = translate("own.count.resources", lang, count=config.resource_count)
     summary = (
         f"{translate(f'own.kind.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
     )

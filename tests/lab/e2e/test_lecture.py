@@ -34,7 +34,7 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
     page.click(".hasim-script-next")
     journey.shows(".hasim-note", "マシンが 2 台")
     journey.open("teach")
-    page.click(".hasim-large input")
+    page.click(".hasim-large-switch input")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
     journey.photograph("teach-large")
     page.click(".hasim-script-next")
