@@ -27,4 +27,5 @@ def test_a_link_or_the_autosave_needs_no_simulated_world() -> None:
 
 def test_a_lesson_that_begins_loads_nothing_that_it_does_not_show() -> None:
     begin = "from hasim import Session; from hasim.lab import Board; Board(Session('tutorial'), autosave=False)"
-    assert loaded_by(begin) & {"pandas", "networkx", "hasim.analysis", "hasim.course.registry"} == set()
+    deferred = {"hasim.analysis", "hasim.course.registry", "hasim.tools.completion"}
+    assert loaded_by(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()

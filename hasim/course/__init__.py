@@ -2,11 +2,9 @@
 
 A `TaskExercise` asks the learner to bring a cluster into a given state. A `QuizExercise` asks a `ClusterQuestion`
 about what the cluster will do. `get_exercise` and `load_exercises` look exercises up by id, and `grade_session`
-grades
-a saved session.
+grades a saved session.
 
-This package has no widgets; see `hasim.lab.exercise`. Solutions are kept in the test suite, out of the learners'
-sight.
+This package has no widgets; see `hasim.lab.exercise`. The solutions are kept in the test suite.
 """
 
 from importlib import import_module

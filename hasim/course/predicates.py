@@ -9,7 +9,6 @@ from collections.abc import Iterable
 
 from hasim.cib import Cib, Element
 from hasim.course.exercise import NoClusterError
-from hasim.explain import live_cluster
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import EventRecord
 from hasim.pacemaker.cluster_status import ClusterStatus, find_running
@@ -49,6 +48,8 @@ def get_location(session: Session, resource: str) -> str:
 
 def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[str]:
     """Return the nodes that tied with the chosen one at the resource's last start after `since` (seconds)."""
+    from hasim.explain import live_cluster  # Not needed for the first cluster view.
+
     records = [record for record in session.records() if record.time >= since * 1000]
     return live_cluster.find_tied_nodes(records, resource, session.world.start, get_timezone(session.world.timezone))
 

@@ -7,7 +7,6 @@ from itertools import takewhile
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
 from hasim.pacemaker import World
-from hasim.tools.completion import NodeCompletionSource, complete
 
 HEREDOC = re.compile(r"(?<!<)<<-?\s*(['\"]?)(\w+)\1")
 INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpected end of file")
@@ -52,6 +51,8 @@ class LineCompletion:
 
 def complete_line(world: World, node: str, line: str, cursor: int) -> LineCompletion:
     """Complete the word that ends at the cursor."""
+    from hasim.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
+
     before, after = line[:cursor], line[cursor:]
     start, offered = complete(line, cursor, NodeCompletionSource(world, node))
     texts = [candidate.text for candidate in offered]

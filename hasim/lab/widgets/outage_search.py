@@ -2,217 +2,19 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterable
-from html import escape
 from itertools import count
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.analysis import OutageFinding
-from hasim.analysis.failover_table import FailoverRow, group_rows
-from hasim.analysis.formatters.outages_text import describe_faults, describe_finding, describe_outcomes
-from hasim.analysis.outage_report import ExplainedFinding
-from hasim.export.templating import render_table
 from hasim.i18n import translate
-from hasim.lab.model.background_search import BackgroundSearch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import ObservingView, create_button, dispose, update_traits
-from hasim.linux.time_formats import to_local_time
 
 if TYPE_CHECKING:
     from hasim.analysis import OutageFinding
     from hasim.lab.model.background_search import BackgroundSearch
-
-
-def render_search_status(search: BackgroundSearch, lang: str, *more: str) -> str:
-    """Render the progress. Screen readers announce it only when the search is not running."""
-    parts = (_describe_progress(search, lang), _describe_all_clear(search, lang), *more)
-    role = "" if search.is_running else ' role="status"'
-    return f'<div lang="{lang}"{role}>{"".join(f"<p>{escape(part)}</p>" for part in parts if part)}</div>'
-
-
-def _describe_progress(background: BackgroundSearch, lang: str) -> str:
-    analysis = background.analysis
-    if analysis is None:
-        return translate("weak.begins", lang)
-    if not analysis.services:
-        return translate("weak.idle", lang)
-    search = analysis.trace_search
-    if background.is_finished:
-        return translate("weak.ended", lang, count=analysis.max_depth)
-    if not search.injection_count:
-        key = "weak.faults" if background.is_running else "weak.stopped.faults"
-        return translate(key, lang, done=len(analysis.failover_table), count=analysis.fault_count)
-    return translate(
-        "weak.series" if background.is_running else "weak.stopped.series",
-        lang,
-        length=search.depth,
-        count=search.injection_count,
-    )
-
-
-def _describe_all_clear(search: BackgroundSearch, lang: str) -> str:
-    """Return the message that no single fault causes an outage, once all have been tried."""
-    analysis = search.analysis
-    if analysis is None or not analysis.services or not (analysis.trace_search.injection_count or search.is_finished):
-        return ""
-    return (
-        "" if any(explained.finding.is_single_fault for explained in search.findings) else translate("check.safe", lang)
-    )
-
-
-def render_finding(explained: ExplainedFinding, lang: str) -> str:
-    """Render a finding with its cause and prevention."""
-    parts = [f'<p class="hasim-outages-summary">{escape(describe_finding(explained.finding, lang))}</p>']
-    if explained.cause:
-        parts.append(f"<p>{escape(explained.cause)}</p>")
-    if explained.prevention:
-        parts.append(f"<p>{escape(translate('check.prevent', lang, words=explained.prevention))}</p>")
-    if explained.finding.similar:
-        parts.append(f"<p>{escape(translate('check.like', lang, count=len(explained.finding.similar)))}</p>")
-    return f'<div lang="{lang}">{"".join(parts)}</div>'
-
-
-def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
-    """Render the failover table, with the harmless faults in one line below it."""
-    lines = group_rows(rows)
-    quiet = [describe_faults(line, lang) for line in lines if line.rows[0].is_harmless]
-    harmful = [group for group in lines if not group.rows[0].is_harmless]
-    table = render_table(
-        [translate(f"weak.table.{key}", lang) for key in ("fault", "end")],
-        [(describe_faults(group, lang), describe_outcomes(group.outcomes, lang, named=False)) for group in harmful],
-        caption=translate("weak.table.caption", lang),
-        row_attributes=[
-            {"class": "hasim-outages-lost"} if any(outcome.verdict.is_outage for outcome in group.outcomes) else {}
-            for group in harmful
-        ],
-        lang=lang,
-    )
-    below = translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)) if quiet else ""
-    return f"{table}<p>{escape(below)}</p>"
-
-
-REFRESH_INTERVAL: Final = 0.3
-"""The minimum number of seconds between progress updates."""
-
-
-class SearchButtonCallbacks(Protocol):
-    """What the buttons of the box do."""
-
-    replay_branch: str
-
-    def replay(self, finding: OutageFinding, note: str) -> None: ...
-    def leave_replay(self) -> None: ...
-    def close(self) -> None: ...
-
-
-class _FindingRow:
-    """A finding, and the button that plays it."""
-
-    def __init__(self, box: SearchResultsBox, explained: ExplainedFinding) -> None:
-        self._box, self._told = box, explained
-        self._text = widgets.HTML()
-        play = box.create_button("play", lambda: box.play(self._told), "play")
-        self.widget = widgets.HBox([self._text, play])
-        self.widget.add_class("hasim-outages-finding")
-
-    def show(self, explained: ExplainedFinding) -> None:
-        """Update the text of the finding."""
-        self._told = explained
-        update_traits(self._text, value=render_finding(explained, self._box.lang))
-
-
-class SearchResultsBox:
-    """Shows a search. During a replay, it shows only that finding and the Back button."""
-
-    def __init__(self, controller: BoardController, control: SearchButtonCallbacks, search: BackgroundSearch) -> None:
-        self._controller, self.lang = controller, controller.lang
-        self._control, self._search = control, search
-        self._rows: dict[object, _FindingRow] = {}
-        self._last = time.monotonic()
-        self._in_view = False
-        self._state, self._effects, self._seen = widgets.HTML(), widgets.HTML(), widgets.HTML()
-        self._effects.add_class("hasim-outages-effects")
-        self._stop = self.create_button("stop", self._toggle, "stop")
-        self._table = widgets.ToggleButton(description=translate("weak.table", self.lang), icon="table")
-        self._table.layout = widgets.Layout(width="auto", margin="2px")
-        self._table.add_class("hasim-outages-table")
-        self._table.observe(lambda _: self.refresh(), "value")
-        close = create_button(translate("why.close", self.lang), control.close, icon="times")
-        self._found = widgets.VBox()
-        self._found.add_class("hasim-outages-results")
-        buttons = widgets.HBox([self._stop, self._table, close])
-        self._all = widgets.VBox([self._state, buttons, self._effects, self._found])
-        self._back = self.create_button("back", self._return, "undo")
-        self._visit = widgets.VBox([self._seen, self._back])
-        self.widget = widgets.VBox([self._visit, self._all])
-
-    def create_button(self, key: str, on_click: Callable[[], None], icon: str) -> widgets.Button:
-        """Create a button with a translated label."""
-        button = create_button(translate(f"weak.{key}", self.lang), on_click, icon=icon)
-        button.add_class(f"hasim-outages-{key}")
-        return button
-
-    def _toggle(self) -> None:
-        (self._search.stop if self._search.is_running else self._search.resume)()
-
-    def play(self, explained: ExplainedFinding) -> None:
-        """Replay a finding on the Board."""
-        update_traits(self._seen, value=render_finding(explained, self.lang))
-        self._control.replay(explained.finding, describe_finding(explained.finding, self.lang))
-        self._back.focus()
-
-    def _return(self) -> None:
-        self._control.leave_replay()
-        self._stop.focus()
-
-    def show_progress(self) -> None:
-        """Refresh, at most every `REFRESH_INTERVAL` seconds while the search runs."""
-        if self._search.is_running and time.monotonic() - self._last < REFRESH_INTERVAL:
-            return
-        if not self._in_view:  # The page has rendered the box by now, so focusing scrolls to it.
-            self._in_view = True
-            self._stop.focus()
-        self.refresh()
-
-    def refresh(self) -> None:
-        """Update the status, the findings and the failover table."""
-        self._last = time.monotonic()
-        replaying = bool(self._control.replay_branch)
-        update_traits(self._visit.layout, display=None if replaying else "none")
-        update_traits(self._all.layout, display="none" if replaying else None)
-        self._show_state()
-        self._show_findings()
-        analysis = self._search.analysis
-        rows = analysis.failover_table if self._table.value and analysis is not None else ()
-        update_traits(self._effects, value=render_failover_table(rows, self.lang) if rows else "")
-        update_traits(self._found.layout, display="none" if rows else None)
-
-    def _show_state(self) -> None:
-        search, controller = self._search, self._controller
-        error = translate("board.error", self.lang, error=search.error) if search.error else ""
-        earlier = ""
-        if not self._control.replay_branch and controller.session.world is not search.initial_world:
-            clock = f"{to_local_time(search.initial_world.now, search.initial_world.timezone):%H:%M:%S}"
-            earlier = translate("weak.earlier", self.lang, clock=clock)
-        update_traits(self._state, value=render_search_status(search, self.lang, error, earlier))
-        key, icon = ("stop", "stop") if search.is_running else ("go_on", "search")
-        update_traits(
-            self._stop, description=translate(f"weak.{key}", self.lang), icon=icon, disabled=search.is_finished
-        )
-
-    def _show_findings(self) -> None:
-        """Update the rows in place, so that the focused button survives."""
-        findings = {item.finding.trace.events: item for item in self._search.findings}
-        for key in set(self._rows) - set(findings):
-            dispose(self._rows.pop(key).widget)
-        for key, explained in findings.items():
-            if key not in self._rows:
-                self._rows[key] = _FindingRow(self, explained)
-            self._rows[key].show(explained)
-        update_traits(self._found, children=tuple(self._rows[key].widget for key in findings))
+    from hasim.lab.widgets.search_results import SearchResultsBox
 
 
 class OutageSearchControl(ObservingView):
@@ -248,6 +50,7 @@ class OutageSearchControl(ObservingView):
     def start(self) -> None:
         """Discard earlier findings and start a search."""
         from hasim.lab.model.background_search import BackgroundSearch
+        from hasim.lab.widgets.search_results import SearchResultsBox
 
         self.close()
         self.search = BackgroundSearch(self._controller.session, self._controller.lang, self._on_progress)
