@@ -7,8 +7,16 @@ import sys
 from collections.abc import Callable
 
 from hasim.linux.filesystem import FileEntry, FileType, normalize_path
-from hasim.linux.programs import program_base
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    parse_integer,
+    read_inputs,
+    resolve_operand,
+)
 from hasim.linux.shell import globbing
 from hasim.linux.time_formats import MONTHS, to_local_time
 
@@ -32,10 +40,10 @@ def _format_mtime(context: MachineContext, mtime: float) -> str:
     return f"{day} {moment:%H:%M}" if recent else f"{day}  {moment.year}"
 
 
-@program_base.command("ls")
+@command("ls")
 def ls(context: MachineContext, arguments: list[str]) -> int:
     """ls [-laAdRtrhFpS] [FILE...]; prints one name per line, as the real one does into a pipe."""
-    parsed = program_base.getopt(
+    parsed = getopt(
         "ls", arguments, "laAdRtrhFpS", ("all", "recursive"), idle="1 color?", refused="i Z n o full-time", status=2
     )
     listing = _Listing(context, parsed)
@@ -43,7 +51,7 @@ def ls(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Listing:
-    def __init__(self, context: MachineContext, parsed: program_base.ParsedOptions) -> None:
+    def __init__(self, context: MachineContext, parsed: ParsedOptions) -> None:
         self.context = context
         self.parsed = parsed
         self.long = "l" in parsed
@@ -72,13 +80,13 @@ class _Listing:
         return status
 
     def _entry(self, operand: str) -> FileEntry | None:
-        path = program_base.resolve_operand(self.context, operand)
+        path = resolve_operand(self.context, operand)
         follow = not (self.long or "d" in self.parsed) or operand.endswith("/")
         tree = self.context.tree
         return tree.find(path, follow=follow) or tree.find(path, follow=False)
 
     def _folder(self, folder: str, heading: bool) -> None:
-        tree, path = self.context.tree, program_base.resolve_operand(self.context, folder)
+        tree, path = self.context.tree, resolve_operand(self.context, folder)
         if heading:
             self.context.out(f"{chr(10) if self.printed else ''}{folder}:\n")
         names = [n for n in tree.listdir(path) if self.parsed.has("a", "A", "all") or not n.startswith(".")]
@@ -142,13 +150,13 @@ class _Listing:
         return {FileType.DIRECTORY: "/", FileType.LINK: "@"}.get(entry.kind, "")
 
 
-@program_base.command("stat")
+@command("stat")
 def stat(context: MachineContext, arguments: list[str]) -> int:
     """stat [-c FORMAT] FILE...; the formats %n %s %a %A %U %G %F %Y"""
-    parsed = program_base.getopt("stat", arguments, "Lc:", ("format=",))
+    parsed = getopt("stat", arguments, "Lc:", ("format=",))
     status = 0
     for operand in parsed.operands:
-        entry = context.tree.find(program_base.resolve_operand(context, operand), follow="L" in parsed)
+        entry = context.tree.find(resolve_operand(context, operand), follow="L" in parsed)
         if entry is None:
             context.err(f"stat: cannot stat '{operand}': No such file or directory\n")
             status = 1
@@ -171,10 +179,10 @@ def _expand_format(form: str, values: dict[str, str]) -> str:
     return pieces[0] + "".join(values.get(piece[:1], f"%{piece[:1]}") + piece[1:] for piece in pieces[1:])
 
 
-@program_base.command("readlink")
+@command("readlink")
 def readlink(context: MachineContext, arguments: list[str]) -> int:
     """readlink [-f] FILE..."""
-    parsed = program_base.getopt("readlink", arguments, "fe", ("canonicalize",))
+    parsed = getopt("readlink", arguments, "fe", ("canonicalize",))
     status = 0
     for operand in parsed.operands:
         path = normalize_path(operand, context.cwd)
@@ -188,18 +196,18 @@ def readlink(context: MachineContext, arguments: list[str]) -> int:
     return status
 
 
-@program_base.command("basename")
+@command("basename")
 def basename(context: MachineContext, arguments: list[str]) -> int:
     """basename NAME [SUFFIX]"""
     if not arguments:
-        raise program_base.CommandUsageError("basename: missing operand\nTry 'basename --help' for more information.")
+        raise CommandUsageError("basename: missing operand\nTry 'basename --help' for more information.")
     name = arguments[0].rstrip("/").rpartition("/")[2] or "/"
     suffix = arguments[1] if len(arguments) > 1 else ""
     context.out((name.removesuffix(suffix) if name != suffix else name) + "\n")
     return 0
 
 
-@program_base.command("dirname")
+@command("dirname")
 def dirname(context: MachineContext, arguments: list[str]) -> int:
     """dirname NAME..."""
     for name in arguments:
@@ -208,10 +216,10 @@ def dirname(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-@program_base.command("md5sum")
+@command("md5sum")
 def md5sum(context: MachineContext, arguments: list[str]) -> int:
     """md5sum [FILE...]"""
-    texts, status = program_base.read_inputs(context, "md5sum", arguments)
+    texts, status = read_inputs(context, "md5sum", arguments)
     for name, text in texts:
         context.out(f"{hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()}  {name}\n")
     return status
@@ -220,7 +228,7 @@ def md5sum(context: MachineContext, arguments: list[str]) -> int:
 _Test = Callable[[str, FileEntry], bool]
 
 
-@program_base.command("find")
+@command("find")
 def find(context: MachineContext, arguments: list[str]) -> int:
     """find [PATH...] [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l] [-maxdepth N] [-delete] [-print]"""
     words = list(arguments)
@@ -229,7 +237,7 @@ def find(context: MachineContext, arguments: list[str]) -> int:
         start_paths.append(words.pop(0))
     search = _Search(context, words)
     for start_path in start_paths or ["."]:
-        if context.tree.find(program_base.resolve_operand(context, start_path), follow=start_path.endswith("/")):
+        if context.tree.find(resolve_operand(context, start_path), follow=start_path.endswith("/")):
             search.run(start_path)
         else:
             context.err(f"find: '{start_path}': No such file or directory\n")
@@ -255,7 +263,7 @@ class _Search:
                 negate = not negate
             elif word == "-maxdepth":
                 wrong = "Expected a positive decimal integer argument to -maxdepth"
-                self.depth = program_base.parse_integer("find", _pop_value(word, words), wrong)
+                self.depth = parse_integer("find", _pop_value(word, words), wrong)
             elif word != "-a":
                 step = actions.get(word) or _parse_test(word, words)
                 self.steps.append(_negate(step) if negate else step)
@@ -265,9 +273,7 @@ class _Search:
     def run(self, place: str) -> None:
         """Traverse a file or directory, in post-order with -delete."""
         tree = self.context.tree
-        base = tree.resolve(
-            normalize_path(program_base.resolve_operand(self.context, place)), follow=place.endswith("/")
-        )
+        base = tree.resolve(normalize_path(resolve_operand(self.context, place)), follow=place.endswith("/"))
         paths = tree.list_tree(base)
         if self.inside_first:
             paths.sort(key=lambda path: (*path.rstrip("/").split("/"), chr(sys.maxunicode)))
@@ -294,14 +300,14 @@ class _Search:
 
 def _pop_value(word: str, words: list[str]) -> str:
     if not words:
-        raise program_base.CommandUsageError(f"find: missing argument to `{word}'")
+        raise CommandUsageError(f"find: missing argument to `{word}'")
     return words.pop(0)
 
 
 def _parse_test(word: str, words: list[str]) -> _Test:
     """Parse a test and its argument."""
     if word not in ("-name", "-iname", "-path", "-type"):
-        raise program_base.CommandUsageError(f"find: hasim does not model '{word}'", 3)
+        raise CommandUsageError(f"find: hasim does not model '{word}'", 3)
     value = _pop_value(word, words)
     if word == "-type":
         kinds = {"f": FileType.FILE, "d": FileType.DIRECTORY, "l": FileType.LINK, "c": FileType.DEVICE}

@@ -2,36 +2,44 @@
 
 from __future__ import annotations
 
-from hasim.linux.programs import program_base
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    parse_integer,
+    read,
+    read_inputs,
+    resolve_operand,
+    split_lines,
+)
 
 _CONTEXT = 3
 
 
-@program_base.command("diff")
+@command("diff")
 def diff(context: MachineContext, arguments: list[str]) -> int:
     """diff [-u] [-q] [-b] [-w] [-i] FILE FILE; the status is 0 for equal, 1 for different files, 2 for an error."""
-    parsed = program_base.getopt(
+    parsed = getopt(
         "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), idle="a text", refused="B r N", status=2
     )
     if len(parsed.operands) != 2:
-        raise program_base.CommandUsageError("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
+        raise CommandUsageError("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
     first, second = parsed.operands
-    if context.tree.is_dir(program_base.resolve_operand(context, second)) and first != "-":
+    if context.tree.is_dir(resolve_operand(context, second)) and first != "-":
         second = f"{second.rstrip('/')}/{first.rpartition('/')[2]}"
     texts = []
     for name in (first, second):
         try:
-            texts.append(context.stdin if name == "-" else program_base.read(context, name))
+            texts.append(context.stdin if name == "-" else read(context, name))
         except OSError as error:
-            raise program_base.CommandUsageError(f"diff: {name}: {error.strerror}", 2) from None
+            raise CommandUsageError(f"diff: {name}: {error.strerror}", 2) from None
     return _compare(context, parsed, (first, second), texts)
 
 
-def _compare(
-    context: MachineContext, parsed: program_base.ParsedOptions, names: tuple[str, str], texts: list[str]
-) -> int:
-    old, new = program_base.split_lines(texts[0]), program_base.split_lines(texts[1])
+def _compare(context: MachineContext, parsed: ParsedOptions, names: tuple[str, str], texts: list[str]) -> int:
+    old, new = split_lines(texts[0]), split_lines(texts[1])
     changes = _compute_changes(
         [_normalize_line(parsed, line) for line in old], [_normalize_line(parsed, line) for line in new]
     )
@@ -43,7 +51,7 @@ def _compare(
         context.out(f"Files {names[0]} and {names[1]} differ\n")
     elif parsed.has("u", "U", "unified"):
         for mark, name in zip(("---", "+++"), names, strict=True):
-            entry = context.tree.find(program_base.resolve_operand(context, name))
+            entry = context.tree.find(resolve_operand(context, name))
             stamp = context.format_ctime(entry.mtime if entry else context.now)
             context.out(f"{mark} {name}\t{stamp}\n")
         _print_unified(
@@ -51,14 +59,14 @@ def _compare(
             old,
             new,
             changes,
-            program_base.parse_integer("diff", parsed.get("U") or str(_CONTEXT), "invalid context length", 2),
+            parse_integer("diff", parsed.get("U") or str(_CONTEXT), "invalid context length", 2),
         )
     else:
         _print_normal(context, old, new, changes)
     return 1
 
 
-def _normalize_line(parsed: program_base.ParsedOptions, line: str) -> str:
+def _normalize_line(parsed: ParsedOptions, line: str) -> str:
     if "w" in parsed:
         line = "".join(line.split())
     elif "b" in parsed:
@@ -141,11 +149,11 @@ def _format_hunk_range(first: int, last: int) -> str:
     return f"{first + 1}" if count == 1 else f"{first + (1 if count else 0)},{count}"
 
 
-@program_base.command("cmp")
+@command("cmp")
 def cmp(context: MachineContext, arguments: list[str]) -> int:
     """cmp [-s] FILE FILE"""
-    parsed = program_base.getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
-    texts, status = program_base.read_inputs(context, "cmp", parsed.operands[:2])
+    parsed = getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
+    texts, status = read_inputs(context, "cmp", parsed.operands[:2])
     if status or len(texts) < 2:
         return 2
     (first, first_text), (second, second_text) = texts

@@ -7,8 +7,16 @@ from collections.abc import Iterator
 
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex, compile_regex
-from hasim.linux.programs import program_base
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    parse_integer,
+    resolve_operand,
+    split_lines,
+)
 from hasim.linux.shell import globbing
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"
@@ -46,13 +54,13 @@ _NAMES = {
 }  # fmt: skip
 
 
-@program_base.command("grep")
+@command("grep")
 def grep(context: MachineContext, arguments: list[str]) -> int:
     """grep [-EFivnclLqshHrowx] [-m N] [-A N] [-B N] [-C N] PATTERN [FILE...]
 
     The status is 0 if a line matches, 1 if none does, 2 for an error.
     """
-    parsed = program_base.getopt(
+    parsed = getopt(
         "grep",
         re.sub(r"(^|\0)-(\d+)(?=\0|$)", r"\1-C\2", "\0".join(arguments)).split("\0") if arguments else [],
         _SHORT,
@@ -63,22 +71,22 @@ def grep(context: MachineContext, arguments: list[str]) -> int:
     return _Search(context, parsed).run()
 
 
-@program_base.command("egrep")
+@command("egrep")
 def egrep(context: MachineContext, arguments: list[str]) -> int:
     """grep -E"""
     return grep(context, ["-E", *arguments])
 
 
-@program_base.command("fgrep")
+@command("fgrep")
 def fgrep(context: MachineContext, arguments: list[str]) -> int:
     """grep -F"""
     return grep(context, ["-F", *arguments])
 
 
 class _Search:
-    def __init__(self, context: MachineContext, parsed: program_base.ParsedOptions) -> None:
+    def __init__(self, context: MachineContext, parsed: ParsedOptions) -> None:
         self.context = context
-        self.parsed = program_base.ParsedOptions(
+        self.parsed = ParsedOptions(
             [(_NAMES.get(name, name), value) for name, value in parsed.options], parsed.operands
         )
         self.operands = list(parsed.operands)
@@ -90,10 +98,10 @@ class _Search:
     def _patterns(self) -> list[str]:
         texts = self.parsed.get_all("e")
         for name in self.parsed.get_all("f"):
-            texts += program_base.split_lines(self.context.tree.read(program_base.resolve_operand(self.context, name)))
+            texts += split_lines(self.context.tree.read(resolve_operand(self.context, name)))
         if not texts:
             if not self.operands:
-                raise program_base.CommandUsageError(
+                raise CommandUsageError(
                     "Usage: grep [OPTION]... PATTERN [FILE]...\nTry 'grep --help' for more information.", 2
                 )
             texts = [self.operands.pop(0)]
@@ -101,15 +109,13 @@ class _Search:
 
     def _pattern(self, text: str) -> PosixRegex:
         if self.kind == "P":
-            raise program_base.CommandUsageError(
-                "grep: this version does not support Perl-compatible expressions (-P)", 2
-            )
+            raise CommandUsageError("grep: this version does not support Perl-compatible expressions (-P)", 2)
         grammar = BASIC if self.kind == "G" else EGREP
         try:
             source = globbing.escape_regex(text) if self.kind == "F" else text
             return compile_regex(source, grammar, ignore_case="i" in self.parsed)
         except PatternError as fault:
-            raise program_base.CommandUsageError(f"grep: {fault}", 2) from None
+            raise CommandUsageError(f"grep: {fault}", 2) from None
 
     def run(self) -> int:
         """Search all inputs and return the exit status."""
@@ -130,7 +136,7 @@ class _Search:
             yield from self._named(operand)
 
     def _named(self, operand: str) -> Iterator[tuple[str, str]]:
-        tree, path = self.context.tree, program_base.resolve_operand(self.context, operand)
+        tree, path = self.context.tree, resolve_operand(self.context, operand)
         if tree.is_dir(path) and self.recursive:
             base = tree.resolve(path.rstrip("/") or "/")
             for descendant in tree.list_tree(base):
@@ -154,10 +160,10 @@ class _Search:
         return not any(globbing.is_match(pattern, name) for pattern in self.parsed.get_all("exclude"))
 
     def _file(self, prefix: str, name: str, text: str) -> bool:
-        parsed, lines = self.parsed, program_base.split_lines(text)
+        parsed, lines = self.parsed, split_lines(text)
         selected = [i for i, line in enumerate(lines) if self._is_found(line) != ("v" in parsed)]
         if parsed.get("m"):
-            selected = selected[: program_base.parse_integer("grep", parsed.get("m"), "invalid max count", 2)]
+            selected = selected[: parse_integer("grep", parsed.get("m"), "invalid max count", 2)]
         if "q" in parsed:
             return bool(selected)
         if "l" in parsed or "L" in parsed:
@@ -171,7 +177,7 @@ class _Search:
 
     def _print(self, prefix: str, lines: list[str], wanted: list[int]) -> None:
         before, after = (
-            program_base.parse_integer(
+            parse_integer(
                 "grep", self.parsed.get(name) or self.parsed.get("C") or "0", "invalid context length argument", 2
             )
             for name in "BA"
