@@ -194,16 +194,14 @@ def test_independent_events_commute(world: World) -> None:
 
 PRINT_STATE_KEYS = """
 from hasim import Session
-from hasim.cib import Cib
 from hasim.analysis.state_space import StateSpace
-from hasim.cib import Cib
 from hasim.analysis.faults import iter_major_faults, iter_minor_faults
 session = Session("tutorial")
 session.settle()
 worlds = StateSpace(session.world)
 for event in (*iter_major_faults(worlds.start), *iter_minor_faults(worlds.start)):
-    reached = worlds.reached((), event)
-    print(event.key, reached and reached.essence)
+    summary = worlds.inject((), event)
+    print(event.key, summary and summary.state_key)
 """
 
 

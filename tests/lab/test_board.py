@@ -197,3 +197,13 @@ def test_move_button_forces_only_where_it_helps(board: Board, command: str, node
     board.view.toolbar._on_move()
     assert board.session.running()["httpd"] == [node]
     assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced
+
+
+def test_undo_button_is_enabled_only_after_a_step(board: Board) -> None:
+    button = board.view.toolbar._undo
+    assert button.disabled
+    board.kill("httpd")
+    assert not button.disabled
+    button.click()
+    assert button.disabled
+    assert not board.session.history

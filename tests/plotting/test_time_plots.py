@@ -109,3 +109,17 @@ def test_invalid_arguments_leave_no_figure(kind: str) -> None:
         with pytest.raises(ValueError, match="language 'jp'"):
             method(lang="jp")
     assert plt.get_fignums() == before
+
+
+def test_promotable_clone_has_the_color_of_its_promoted_node() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\n"
+        "primitive db ocf:pacemaker:Stateful\n"
+        "clone db-clone db meta promotable=true\n"
+        "primitive app ocf:pacemaker:Dummy\n"
+        "colocation app-with-db inf: app db-clone:Promoted\n"
+    )
+    assert len(session.running()["db"]) == 2
+    (bars,) = [bars for bars in session.plot.history().collections if bars.get_gid() == "placement"]
+    first, second = map(tuple, bars.get_edgecolor())
+    assert first == second
