@@ -8,7 +8,9 @@ import pytest
 from scripts import browser
 from tests.lab.journey import Journey
 
-TOLD = "sum(each.pause for each in board.view.animator.animation.frames[:-1]) / 1000 if 'board' in dir() else 0"
+DURATION = (
+    "sum(frame.duration for frame in board.view.animator.animation.frames[:-1]) / 1000 if 'board' in dir() else 0"
+)
 """Asks the kernel how many seconds its last film takes."""
 
 
@@ -40,4 +42,4 @@ def rest(page: Any) -> float:
     """Wait until the film has ended; how many seconds it takes by its own account."""
     page.wait_for_function(browser.READY)
     page.wait_for_function("() => document.querySelector('[data-hasim-stage]')?.dataset.hasimPlaying !== 'true'")
-    return float(browser.evaluate_in_kernel(page, TOLD))
+    return float(browser.evaluate_in_kernel(page, DURATION))
