@@ -2,8 +2,7 @@
 
 `resource` and `node` explain a CIB, and `live_cluster` adds what only a running simulation knows. `causes` finds
 candidate causes, `counterfactual` verifies them with the scheduler, and `remedies` finds changes that help. The
-package
-exports only the score breakdown, which keeps its import cheap.
+package exports only the score breakdown, which keeps its import cheap.
 """
 
 from hasim.explain.scores import ScoreBreakdown, break_down_score, describe_fact, describe_score_cause, list_scores
