@@ -42,10 +42,8 @@ class Cause:
     """A fact that affects a resource. Its message is ``because.<key>``, formatted with `fields`.
 
     `nodes` is empty if it applies to all nodes. `edit` removes it from a CIB, whereas `remedies` are changes that
-    a
-    user can make. `links` lead from the explained resource to the affected one, and `elements` are the ids and
-    option
-    names to show as evidence.
+    a user can make. `links` lead from the explained resource to the affected one, and `elements` are the ids and
+    option names to show as evidence.
     """
 
     key: str

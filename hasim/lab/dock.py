@@ -1,8 +1,7 @@
 """Reports the Boards of this kernel to the JupyterLab extension, which docks them beside the notebook.
 
 The extension in `hasim/lab/labextensions` reconnects to the comm after a page reload. Front ends without it
-reject
-the comm and show each Board in the output of its cell.
+reject the comm and show each Board in the output of its cell.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Sessions: a simulated cluster and the list of inputs from which its state is derived.
 
 `session` has the `Session` class, `inputs` the input types and the file format, `steps` applies one input to a
-world,
-and `scenarios` builds the initial worlds.
+world, and `scenarios` builds the initial worlds.
 """
 
 from typing import TYPE_CHECKING, Any

@@ -1,10 +1,8 @@
 """The autosave file: a valid session file that is updated after every input.
 
 New inputs are appended; any other change rewrites the file. Undone inputs and other branches are stored in the
-header
-under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another process has
-modified
-the file, writing raises `JournalConflictError` instead of overwriting its session.
+header under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another process has
+modified the file, writing raises `JournalConflictError` instead of overwriting its session.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Session inputs and the session file format.
 
 A session file is JSON Lines: a header that describes the initial world, then one input per line. Unknown keys of
-an
-input are preserved as metadata, which lessons and recordings use.
+an input are preserved as metadata, which lessons and recordings use.
 """
 
 from __future__ import annotations

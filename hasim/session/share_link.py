@@ -1,8 +1,7 @@
 """Encoding of a session as a short text for URLs and email: ``hasim1.DATA.CHECK``.
 
 DATA is the session file, deflated with a preset dictionary and encoded as URL-safe base64. CHECK is its CRC-32.
-The
-number is the format version; changing the dictionary requires a new version.
+The number is the format version; changing the dictionary requires a new version.
 """
 
 from __future__ import annotations

@@ -38,8 +38,7 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
     """Return the prerequisite that a failed start lacked and the tags of the missing constraints.
 
     Return None if the failure had another cause, the prerequisite may have been running, or a different
-    constraint
-    relates the two resources.
+    constraint relates the two resources.
     """
     leaf, node, operation = failure.resource, failure.node.name, failure.operation
     prerequisites = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())

@@ -227,8 +227,7 @@ class _RemedySearch:
         """Order changes so that each can take effect.
 
         For a running resource, node preferences come last, when the new node is ready. For a stopped resource
-        they come
-        first, so that it does not start elsewhere and stick there.
+        they come first, so that it does not start elsewhere and stick there.
         """
         running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
         return tuple(sorted(changes, key=lambda change: running == (change.key in PREFERENCES)))

@@ -46,10 +46,8 @@ def predict(line: str, cell: str) -> None:
     """Ask for a prediction, then run the cell and show whether it was correct (``%%predict``).
 
     The cell runs as soon as an answer is selected, and the answer cannot be changed. If another cell is run
-    first,
-    this one runs just before it. With the environment variable ``HASIM_PREDICT=off``, the cell runs immediately
-    and the
-    correct answer is printed.
+    first, this one runs just before it. With the environment variable ``HASIM_PREDICT=off``, the cell runs immediately
+    and the correct answer is printed.
 
     Parameters
     ----------

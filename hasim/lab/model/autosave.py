@@ -42,8 +42,7 @@ class Autosave:
     """Writes the branches of a Board to a file.
 
     `resumable` is an earlier session found in the file, `messages` are notices for the user, and `error` is the
-    reason
-    why saving fails, or "".
+    reason why saving fails, or "".
     """
 
     def __init__(self, state: ObservableBoardState, path: str, predictions: SavablePredictions) -> None:

@@ -1,8 +1,7 @@
 """The systemd manager: unit dependencies and the job queue.
 
 A request queues jobs for a unit and its dependencies. Each job runs once the jobs ordered before it have
-finished,
-and drives the state machine in :mod:`hasim.linux.services.unit_state_machine`.
+finished, and drives the state machine in :mod:`hasim.linux.services.unit_state_machine`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Resolution of device paths to volume keys.
 
 A key is ``/dev/sdb1`` on a shared disk, ``node1:/dev/sdd`` on a local disk, ``lv:my_vg/my_lv`` for a logical
-volume,
-or ``drbd:r0:3`` for the third data generation of a DRBD resource.
+volume, or ``drbd:r0:3`` for the third data generation of a DRBD resource.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Mounting and unmounting of volumes.
 
 While a volume is mounted, its files live in the machine's file system. They are written back on unmount or power
-loss,
-so the last writer wins if two machines mount it. Cluster file systems propagate every change immediately instead.
+loss, so the last writer wins if two machines mount it. Cluster file systems propagate every change immediately
+instead.
 """
 
 from __future__ import annotations

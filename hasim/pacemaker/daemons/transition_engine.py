@@ -1,8 +1,7 @@
 """The DC's work: run the scheduler, execute its transition graph, and start over when something new happens.
 
 A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
-are
-cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
+are cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
 search.
 """
 

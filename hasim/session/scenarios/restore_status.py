@@ -1,8 +1,7 @@
 """Restoration of a running cluster from the status section of a CIB.
 
 The resources are first started on a cluster with an empty configuration. The configuration and the operation
-histories
-are then installed atomically, after which the scheduler takes over.
+histories are then installed atomically, after which the scheduler takes over.
 """
 
 from __future__ import annotations
