@@ -14,7 +14,7 @@ LESSONS = {path.stem for path in NOTEBOOKS.glob("source/*.md") if path.stem.part
 
 
 SKIP_FIGURES = """\
-from hasim.lab import cell_output as _output
+from hasim.lab.magics import cell_output as _output
 _output.render_overview = lambda *_: _output.RenderedPlot(b"", "image/png", "", 1, 1)
 """
 WATCH_STATES = f"""\
