@@ -8,7 +8,7 @@ function focusNextCell({ target, currentTarget: question, detail: clickCount }) 
   const isAnswer = target.closest(".hasim-predict-choice");
   const isClickOnResult = !question.matches(".hasim-unanswered") && clickCount && !target.closest(TEXT_INPUT); // 0 for a key
   const next = question.closest(".jp-Notebook .jp-Cell")?.nextElementSibling;
-  if (isAnswer || isClickOnResult) setTimeout(() => next?.focus({ preventScroll: true })); // after Jupyter's own handler
+  if (isAnswer || isClickOnResult) next?.focus({ preventScroll: true });
 }
 
 function render({ el }) {

@@ -81,11 +81,11 @@ def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.
     assert ran == ["cell a", "cell b"]
 
 
-QUESTIONS_RENDERED = """() => {
-  const notebook = window.jupyterapp.shell.currentWidget.content;
-  return notebook.widgets.slice(0, notebook.activeCellIndex)
-    .every((cell) => !cell.hasClass("hasim-predict-cell") || cell.node.querySelector(".hasim-predict"));
+DELAY_TIMERS = """() => {
+  const schedule = window.setTimeout;
+  window.setTimeout = (callback, delay, ...rest) => schedule(callback, delay || 200, ...rest);
 }"""
+"""On a busy page, key presses overtake timers. This makes them do so on any machine."""
 
 
 @pytest.mark.browser
@@ -96,10 +96,10 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
     explained = page.get_by_text("That was a failover")
     explained.wait_for(state="hidden")
     page.click(".jp-Notebook .jp-MarkdownCell")
-    for node, right in (("node1", "node2"), ("node2", "nowhere")):
+    page.evaluate(DELAY_TIMERS)
+    for index, (node, right) in enumerate((("node1", "node2"), ("node2", "nowhere"))):
         for _ in range(7):  # more than there are cells up to the question
             press("Shift+Enter")
-            page.wait_for_function(QUESTIONS_RENDERED)
         question = page.locator(".hasim-unanswered")
         question.wait_for()
         press("Shift+Enter")
@@ -111,8 +111,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
         else:  # by keyboard; "nowhere" is the first answer
             press("Tab")
             press("Enter")
-        question.wait_for(state="detached")  # Until then, the last verdict is that of the previous question.
-        verdict = page.locator(".hasim-predict [role=status]").last
+        verdict = page.locator(".hasim-predict-cell").nth(index).locator(".hasim-predict [role=status]")
         verdict.filter(has_text="✔").wait_for()
         page.wait_for_function(
             "(each) => each.getBoundingClientRect().bottom < innerHeight", arg=verdict.element_handle()

@@ -2,9 +2,12 @@
 // Shift+Enter is the only key that the lessons teach, so it continues after an answer and stops at an unanswered question.
 
 const RUN_COMMAND = "notebook:run-cell-and-select-next"; // bound to Shift+Enter and the toolbar's run button
+const QUESTION = ".hasim-predict";
 const UNANSWERED = ".hasim-unanswered:not(.jupyter-widgets-disconnected)"; // without a kernel, it cannot be answered
 const CHOICE = ".hasim-predict-choice";
 const TEXT_INPUT = "textarea, select, input, [contenteditable=true], .cm-editor";
+const WIDGET_OUTPUT = "[data-mime-type='application/vnd.jupyter.widget-view+json']";
+const RENDER_TIMEOUT = 10_000; // ms; a question that fails to render must not block the notebook
 const MESSAGES = {
   en: {
     run: "Run the cell above and answer its question to read on.",
@@ -24,17 +27,28 @@ const getLanguage = (path) => {
 
 function connectNotebook(app, panel, context) {
   const notebook = panel.content, revealed = new WeakSet();
+  const executedAt = new WeakMap(); // by cell model
   let resultObserver; // keeps a growing result in view until the next user input
 
   /** Mark the `%%predict` cells. The text below one explains the answer, so it is hidden until there is an answer. */
   const markCells = () => {
-    for (const cell of notebook.widgets)
+    for (const cell of notebook.widgets) {
       cell.toggleClass("hasim-predict-cell", cell.model.sharedModel.getSource().startsWith("%%predict"));
+      cell.model.stateChanged.connect(onCellStateChanged); // no effect if already connected
+    }
   };
+
+  const onCellStateChanged = (model, { name, newValue }) => {
+    if (name === "executionCount" && newValue) executedAt.set(model, performance.now());
+  };
+
+  /** Whether a cell has just run and its question, a widget, is still being rendered. */
+  const isRendering = (cell) => performance.now() - executedAt.get(cell.model) < RENDER_TIMEOUT
+    && cell.node.querySelector(WIDGET_OUTPUT) !== null && cell.node.querySelector(QUESTION) === null;
 
   /** Whether a cell is waiting for an answer or is about to ask its question. */
   const isUnanswered = (cell) => cell.hasClass("hasim-predict-cell")
-    && (cell.node.querySelector(UNANSWERED) !== null || cell.inputArea?.promptNode?.textContent.includes("*"));
+    && (cell.node.querySelector(UNANSWERED) !== null || cell.inputArea?.promptNode?.textContent.includes("*") || isRendering(cell));
 
   const selectCell = (index) => {
     notebook.deselectAll();
@@ -53,18 +67,19 @@ function connectNotebook(app, panel, context) {
 
   const stopScrolling = () => { resultObserver?.disconnect(); resultObserver = undefined; };
 
-  /** Select the next cell, as after running any other cell, and keep the result in view. */
-  const onAnswer = ({ target }) => {
-    const question = target.closest?.(CHOICE) && target.closest(UNANSWERED);
+  /** After a click on an answer or its result, select the next cell, so that Shift+Enter does not ask again. */
+  const onClick = ({ target, detail: clickCount }) => {
+    const question = target.closest?.(QUESTION);
     if (!question) return;
-    const next = notebook.widgets.findIndex((cell) => cell.node.contains(question)) + 1;
-    setTimeout(() => { // after Jupyter's own handler, which selects the clicked cell
-      selectCell(Math.min(next, notebook.widgets.length - 1));
-      notebook.activate();
-      stopScrolling();
-      resultObserver = new ResizeObserver(() => reveal(question));
-      resultObserver.observe(question);
-    });
+    const isOpen = question.matches(UNANSWERED);
+    if (isOpen ? !target.closest(CHOICE) : !clickCount || target.closest(TEXT_INPUT)) return; // the count is 0 for a key
+    // Not deferred: on a busy page, the next key press would arrive before a timer fires.
+    selectCell(Math.min(notebook.widgets.findIndex((cell) => cell.node.contains(question)) + 1, notebook.widgets.length - 1));
+    notebook.activeCell.node.focus({ preventScroll: true });
+    if (!isOpen) return;
+    stopScrolling();
+    resultObserver = new ResizeObserver(() => reveal(question));
+    resultObserver.observe(question);
   };
 
   const highlightQuestion = (index) => {
@@ -104,7 +119,7 @@ function connectNotebook(app, panel, context) {
     reveal(target);
   };
 
-  notebook.node.addEventListener("click", onAnswer);
+  notebook.node.addEventListener("click", onClick);
   notebook.node.addEventListener("animationstart", onQuestionShown);
   for (const type of ["wheel", "pointerdown", "keydown"]) notebook.node.addEventListener(type, stopScrolling, { passive: true });
   const runEvents = ["keydown", "mousedown", "click"], capture = { capture: true }; // before Jupyter's own handlers
