@@ -33,6 +33,8 @@ class ObservableBoardState(HasTraits):
     """Whether the advanced controls are open."""
     panel = Unicode()
     """The key of the open panel, or ""."""
+    selected = Unicode()
+    """The resource that the toolbar acts on and whose scores the diagram shows, or ""."""
     explained = Unicode()
     """The resource or node whose explanation is shown, or ""."""
 
