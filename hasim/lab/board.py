@@ -212,7 +212,8 @@ class Board:
         return self.controller.prediction_log.to_frame()
 
     def _on_refresh(self, _: object) -> None:
-        DOCK.show(self.view)
+        if not self.controller.is_ticking:
+            DOCK.show(self.view)
         kernel.schedule_refresh()
 
     def _ipython_display_(self) -> None:

@@ -19,6 +19,8 @@ CHECKSUM_KEY = "end"
 """The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"
 """The input key that puts an input in the same undo group as the previous one."""
+CLOCK_KEY = "clock"
+"""The input key that marks a wait as recorded by `Session.tick`, which may extend it."""
 
 NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
 PATH_FAULTS = ("cut", "heal")
@@ -85,6 +87,11 @@ class SessionInput:
     def is_joined(self) -> bool:
         """Whether this input is in the same undo group as the previous one."""
         return self.metadata.get(JOINED_KEY) is True
+
+    @property
+    def is_tick(self) -> bool:
+        """Whether this input is a wait that a running clock recorded."""
+        return isinstance(self.action, WaitAction) and self.metadata.get(CLOCK_KEY) is True
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""

@@ -26,6 +26,8 @@ from hasim.session.errors import UnknownNameError, VerbError, check_name
 from hasim.session.fault_arguments import build_fault
 from hasim.session.inputs import (
     AUTOSAVE_KEY,
+    CLOCK_KEY,
+    JOINED_KEY,
     Action,
     RunAction,
     SessionError,
@@ -39,7 +41,7 @@ from hasim.session.inputs import (
 )
 from hasim.session.scenarios import build_initial_world
 from hasim.session.share_link import decode_link, encode_link
-from hasim.session.steps import Step, count_joined, find_last_group, run_setup_steps, run_step
+from hasim.session.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
 from hasim.session.storage import get_storage
 from hasim.session.verbs import VerbMixin
 from hasim.tools.shell_runner import CommandResult
@@ -679,6 +681,41 @@ class Session(VerbMixin):
         """
         return self.apply({"wait": seconds})
 
+    def tick(self, seconds: float) -> Step:
+        """Advance the simulated time on behalf of a running clock.
+
+        Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
+        before it.
+
+        Parameters
+        ----------
+        seconds : float
+            Duration, from 0 to 10,000,000.
+
+        Returns
+        -------
+        Step
+            The last history entry, which includes the events of the earlier ticks that it replaces.
+
+        Raises
+        ------
+        SessionError
+            If `seconds` is not a number in that range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.tick(0.5), session.tick(1)
+        >>> session.history
+        (<Step wait=1.5, time=1.5s>,)
+        """
+        step = self._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
+        before = self._steps[-2].world if len(self._steps) > 1 else self._initial_world
+        if self._steps and (merged := merge_ticks(before, self._steps[-1], step)):
+            self._steps.pop()
+            step = merged
+        return self._append(step)
+
     def settle(self) -> bool:
         """Advance the simulated time until the cluster is idle, by at most 600 seconds.
 
@@ -748,11 +785,9 @@ class Session(VerbMixin):
         """
         data = dict(action) if isinstance(action, Mapping) else SessionInput(action).to_json()
         session_input = parse_input(data, self.machines)
-        return self._append(
-            session_input
-            if self._group_start is None
-            else session_input.with_joined(len(self._steps) > self._group_start)
-        )
+        if self._group_start is not None:
+            session_input = session_input.with_joined(len(self._steps) > self._group_start)
+        return self._append(self._run_input(session_input))
 
     @contextmanager
     def undo_group(self) -> Iterator[None]:
@@ -784,13 +819,15 @@ class Session(VerbMixin):
         self._undone.clear()
         self._notify_listeners()
 
-    def _append(self, session_input: SessionInput) -> Step:
+    def _run_input(self, session_input: SessionInput) -> Step:
         step = run_step(self.world, session_input)
         checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
         version, _, saved = session_input.checksum.rpartition(" ")
         if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
             self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
-        step = replace(step, input=replace(session_input, checksum=checksum))
+        return replace(step, input=replace(session_input, checksum=checksum))
+
+    def _append(self, step: Step) -> Step:
         self._steps.append(step)
         self._undone.clear()
         self._notify_listeners()

@@ -98,6 +98,20 @@ def find_last_group(steps: Sequence[Step]) -> int:
     return max(len(steps) - count_joined(reversed(steps)) - 1, 0)
 
 
+_MAX_MERGED_EVENTS: Final = 2000
+"""Keeps a merged wait well within the budget of one input when it is replayed."""
+
+
+def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
+    """Return one step that is equivalent to two consecutive ticks from `before`, or None if there is none."""
+    if not (first.input.is_tick and first.settled and second.settled):
+        return None
+    if second.world.number - before.number > _MAX_MERGED_EVENTS:
+        return None
+    wait = replace(second.input, action=WaitAction((second.world.time - before.time) / 1000))
+    return replace(second, input=wait, world=replace(second.world, records=first.records + second.records))
+
+
 def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
     """Convert a view to JSON data, omitting the roles of resources with a pending operation."""
     names = ("dc", "quorate", "nodes", "resources", "failcounts", "attributes")

@@ -87,7 +87,8 @@ def _suggest_on_magic(cell: str) -> None:
 def on(line: str, cell: str) -> None:
     """Run shell commands on simulated nodes and print their output (``%%on``).
 
-    Afterwards the cluster settles, unless the Board's `auto` is off. One undo reverts the whole cell.
+    Afterwards the cluster settles, unless the Board's `auto` is off or its clock is running. One undo reverts the
+    whole cell.
 
     Parameters
     ----------
@@ -182,7 +183,7 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
 def _finish(outcome: StepOutcome) -> None:
     """Let the cluster settle and show the outcome on the Board."""
     view = kernel.CURRENT.view
-    if view is None or view.controller.auto:
+    if view is None or view.controller.should_settle:
         kernel.get_session().settle()
     if view is not None:
         view.controller.show_outcome(outcome)

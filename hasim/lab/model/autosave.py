@@ -59,6 +59,8 @@ class Autosave:
         if earlier is not None:
             earlier.close()
         _autosaves_by_path[path] = self
+        self._has_unsaved_ticks = False
+        state.observe(self._on_refresh, "revision")
         self._read_existing()
         self.watch_branches()
 
@@ -107,17 +109,28 @@ class Autosave:
         self.close()
         self._watched = sessions
         for session in sessions:
-            session.add_listener(self.save)
+            session.add_listener(self._on_change)
         self.save()
 
     def close(self) -> None:
         """Stop watching the sessions, so that nothing more is written to the file."""
         for session in self._watched:
-            session.remove_listener(self.save)
+            session.remove_listener(self._on_change)
         self._watched.clear()
+
+    def _on_change(self) -> None:
+        if self._state.is_ticking:  # Each tick would rewrite the file.
+            self._has_unsaved_ticks = True
+        else:
+            self.save()
+
+    def _on_refresh(self, _: object) -> None:
+        if self._has_unsaved_ticks and self._watched:
+            self.save()
 
     def save(self) -> None:
         """Write the file, unless it already starts with the same inputs and has more."""
+        self._has_unsaved_ticks = False
         saved = replace(
             build_saved_state(self._state.branches, self._state.session.header), predictions=self._predictions.to_json()
         )

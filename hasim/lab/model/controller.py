@@ -11,10 +11,11 @@ from hasim.course.predictions import PredictionLog
 from hasim.i18n import format_list, translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
+from hasim.lab.model.clock import RealTimeClock
 from hasim.lab.model.history import NotableEventIndex, can_split_wait, split_wait
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
-from hasim.lab.model.timer_loop import Tick, TimerLoop
+from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.pacemaker.event_text import describe_record
 from hasim.session import CommandResult, Session, SessionError
@@ -33,6 +34,7 @@ class BoardController(ObservableBoardState):
         """The command syntax that clicks use: crm or pcs."""
         self.notable_events = NotableEventIndex(lang)
         self.player = TimerLoop()
+        self.clock = RealTimeClock(self)
         self.lecture = Lecture(self)
         self.prediction_log = PredictionLog(self._save_predictions)
         self.autosave: Autosave | None = None
@@ -137,7 +139,7 @@ class BoardController(ObservableBoardState):
                 note = self._describe_fault(applied) if isinstance(applied, FaultAction) else ""
                 self._log_input(UserAction(step.input.to_json(), note))
                 self._log_result(step.result)
-            if self.auto:
+            if self.should_settle:
                 self._settle()
 
         self.run_step("", action, grouped=True)
@@ -221,23 +223,18 @@ class BoardController(ObservableBoardState):
             self.seek_by(1)
             return self.session.can_redo
 
-        self._toggle_playback("play", redo_input)
-
-    def toggle_live(self) -> None:
-        """Start or stop advancing from event to event."""
-
-        def advance() -> bool:
-            length = len(self.session.history)
-            self.step()
-            return len(self.session.history) > length
-
-        self._toggle_playback("live", advance)
-
-    def _toggle_playback(self, name: str, tick: Tick) -> None:
-        if self.player.playing == name:
+        if self.player.playing:
             self.player.stop()
         else:
-            self.player.play(name, tick)
+            self.clock_running = False
+            self.player.play("play", redo_input)
+
+    def toggle_clock(self) -> None:
+        """Start or pause the passing of simulated time. Like any input, starting discards the undone inputs."""
+        if not self.clock_running and self.session.can_redo:
+            self.session.tick(0)
+        self.clock_running = not self.clock_running
+        self.show_outcome(StepOutcome())
 
     def fork_branch(self, name: str) -> None:
         """Create a branch at the current state and switch to it. The original keeps its redo stack."""
@@ -303,7 +300,7 @@ class BoardController(ObservableBoardState):
             self.autosave.watch_branches()
 
     def run_actions(self, create_action: Callable[[], UserAction | None]) -> None:
-        """Apply the result of `create_action` and its prerequisites as one step, then settle if `auto` is set."""
+        """Apply the result of `create_action` and its prerequisites as one step, then settle if `should_settle`."""
 
         def action() -> None:
             last = create_action()
@@ -312,7 +309,7 @@ class BoardController(ObservableBoardState):
             for user_action in (*last.first, last):
                 if not self._run_action(user_action) and not last.always:
                     break
-            if self.auto:
+            if self.should_settle:
                 self._settle()
 
         self.run_step("", action, grouped=True)

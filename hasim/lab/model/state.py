@@ -23,8 +23,12 @@ class ObservableBoardState(HasTraits):
     """Incremented when the widgets must be updated from the session."""
     progress = Int()
     """Incremented when an input has been applied but the step is still running."""
+    clock_running = Bool()
+    """Whether simulated time advances in real time. Call `toggle_clock` to change it."""
+    ticks = Int()
+    """Incremented instead of `revision` when the running clock has advanced and no event has occurred."""
     auto = Bool(True)
-    """Whether the cluster settles after each step."""
+    """Whether the cluster settles after each step while the clock is paused."""
     hidden = Bool()
     """Whether the results of steps are concealed, so that a class can predict them."""
     large = Bool()
@@ -44,6 +48,8 @@ class ObservableBoardState(HasTraits):
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
         self._in_step = False
+        self.is_ticking = False
+        """Whether the current change comes from the running clock and not from the user."""
         self.observe(self._on_mode_change, ["hidden", "large"])
 
     @property
@@ -55,6 +61,27 @@ class ObservableBoardState(HasTraits):
     def has_hidden_steps(self) -> bool:
         """Whether the session has changed since results were hidden."""
         return self.hidden and self._last_revealed_world is not self.session.world
+
+    @property
+    def should_settle(self) -> bool:
+        """Whether a command or click is followed by settling the cluster."""
+        return self.auto and not self.clock_running
+
+    def tick(self, seconds: float, *, refresh: bool = False) -> bool:
+        """Let time pass. Refresh all widgets after an event or with `refresh`, and return whether that was done."""
+        refresh, start = refresh or self.is_stale, self.session.world.time
+        self.is_ticking = True
+        try:
+            records = self.session.tick(seconds).records
+            refresh = refresh or (bool(records) and records[-1].time > start)
+            if refresh:
+                self.refresh()
+            else:
+                self._shown_world = self.session.world
+                self.ticks += 1
+        finally:
+            self.is_ticking = False
+        return refresh
 
     def refresh(self) -> None:
         """Notify the widgets that they must show the current state."""

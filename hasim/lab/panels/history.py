@@ -104,7 +104,6 @@ class HistoryPanel:
     def _playing(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
         self._play = self._button("play", controller.toggle_replay, "play")
-        self._live = self._button("live", controller.toggle_live, "circle")
         paces = [(translate("panel.travel.pace", lang, seconds=f"{pace:g}"), pace) for pace in PLAYBACK_INTERVALS]
         self._pace = widgets.Dropdown(options=paces, value=1.0, layout=_width("9em"))
         self._pace.observe(lambda event: setattr(controller.player, "interval", event["new"]), "value")
@@ -118,7 +117,7 @@ class HistoryPanel:
         earlier = self._button("earlier", lambda: controller.seek_notable(False, self._kind.value), "fast-backward")
         later = self._button("later", lambda: controller.seek_notable(True, self._kind.value), "fast-forward")
         pace = create_label(translate("panel.travel.every", lang))
-        return widgets.HBox([self._play, self._live, pace, self._pace, earlier, self._kind, later])
+        return widgets.HBox([self._play, pace, self._pace, earlier, self._kind, later])
 
     def _branching(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
@@ -165,14 +164,9 @@ class HistoryPanel:
     def _refresh_playing(self, future: bool) -> None:
         """Let the button that started the playback stop it."""
         playing = self._controller.player.playing
-        for button, key, icon in ((self._play, "play", "play"), (self._live, "live", "circle")):
-            on = playing == key
-            update_traits(
-                button, description=translate("panel.travel.stop" if on else f"panel.travel.{key}", self._lang)
-            )
-            update_traits(button, icon="pause" if on else icon)
-        update_traits(self._play, disabled=not future and playing != "play")
-        update_traits(self._live, disabled=future and playing != "live")
+        text = translate("panel.travel.stop" if playing else "panel.travel.play", self._lang)
+        update_traits(self._play, description=text, icon="pause" if playing else "play")
+        update_traits(self._play, disabled=not future and not playing)
 
     def _moved(self, event: dict[str, int]) -> None:
         if not self._following:

@@ -58,7 +58,7 @@ SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
     KeyboardShortcut(("[",), "key.earlier", lambda controller: controller.seek_notable(False)),
     KeyboardShortcut(("]",), "key.later", lambda controller: controller.seek_notable(True)),
     KeyboardShortcut(("p",), "key.play", lambda controller: controller.toggle_replay()),
-    KeyboardShortcut(("l",), "key.live", lambda controller: controller.toggle_live()),
+    KeyboardShortcut(("l",), "key.clock", lambda controller: controller.toggle_clock()),
     KeyboardShortcut((SEARCH_KEY,), "key.weak"),
     KeyboardShortcut(("PageDown",), "key.script_next", lambda controller: controller.lecture.advance()),
     KeyboardShortcut(("PageUp",), "key.script_back", lambda controller: controller.lecture.previous_scene()),

@@ -6,7 +6,6 @@ import threading
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model.timer_loop import TimerLoop
 from hasim.session import Session
 
 
@@ -18,14 +17,6 @@ def board(start: Session) -> Board:
     made.controller.seek(0)
     made.controller.player.interval = 0
     return made
-
-
-async def ended(player: TimerLoop, most: int = 2000) -> None:
-    for _ in range(most):
-        if not player.playing:
-            return
-        await asyncio.sleep(0)
-    raise AssertionError("it does not end")
 
 
 def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Board) -> None:
@@ -43,22 +34,6 @@ def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Bo
     assert sorted(set(seen) | {0}) == [0, 1, 2, 3, 4]
     assert len(board.session.history) == 4
     assert threading.active_count() == threads
-
-
-def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board) -> None:
-    board.view.advanced_controls.controls._auto.value = False
-    board.redo()
-    board.session.apply({"fault": "power-off", "node": "node1"})
-
-    async def watch() -> None:
-        board.controller.toggle_live()
-        await ended(board.controller.player)
-
-    before = len(board.session.history)
-    asyncio.run(watch())
-    assert len(board.session.history) > before + 1
-    assert board.session.view().nodes["node1"] == "offline"  # type: ignore[union-attr]
-    assert "Nothing will happen" in board.controller.outcome.printed
 
 
 def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> None:
@@ -79,21 +54,6 @@ def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> Non
     asyncio.run(twice())
 
 
-def test_an_error_ends_it(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
-    def broken() -> None:
-        raise RuntimeError("the model stumbled")
-
-    monkeypatch.setattr(board.session, "step", broken)
-    board.controller.seek(4)
-
-    async def watch() -> None:
-        board.controller.toggle_live()
-        await ended(board.controller.player)
-
-    asyncio.run(watch())
-    assert "the model stumbled" in board.controller.outcome.error
-
-
 def test_the_buttons_stop_what_they_began(board: Board) -> None:
     board.view.drawer.open("travel")
     panel = board.view.drawer.panel("travel")
@@ -108,7 +68,5 @@ def test_the_buttons_stop_what_they_began(board: Board) -> None:
         assert board.controller.player.interval == 0.2
 
     asyncio.run(watch())
-    assert panel._live.disabled
     board.controller.seek(4)
     assert panel._play.disabled
-    assert not panel._live.disabled

@@ -1,0 +1,79 @@
+"""Advance the simulated time of a Board in real time."""
+
+from time import monotonic
+from typing import Final
+
+from hasim.i18n import translate
+from hasim.lab.model.state import ObservableBoardState
+from hasim.lab.model.timer_loop import TimerLoop
+from hasim.lab.model.user_actions import StepOutcome
+from hasim.lab.notebook import CELL
+from hasim.plotting.rendering import RENDER_LOCK
+
+TICK_INTERVAL: Final = 0.5
+"""Seconds between two ticks."""
+MAX_TICK: Final = 2.0
+"""The most simulated seconds per tick, so that the time does not jump after a long cell or a suspended computer."""
+REFRESH_INTERVAL: Final = 10.0
+"""Seconds after which all widgets and the autosave file are updated even if nothing has happened."""
+IDLE_MINUTES: Final = 10
+"""The clock pauses after this long without a command, because the page may have been closed."""
+
+
+class RealTimeClock:
+    """Calls `Session.tick` in the kernel's event loop while ``state.clock_running`` is set."""
+
+    def __init__(self, state: ObservableBoardState) -> None:
+        self._state = state
+        self.timer = TimerLoop(TICK_INTERVAL)
+        self._ticked_at = self._refreshed_at = self._used_at = 0.0
+        state.observe(self._on_toggle, "clock_running")
+        state.observe(self._on_refresh, "revision")
+        state.observe(self._pause, ["session", "hidden"])
+
+    def _on_toggle(self, change: dict[str, bool]) -> None:
+        if not change["new"]:
+            self.timer.stop()
+            return
+        self._ticked_at = self._refreshed_at = self._used_at = monotonic()
+        self.timer.play("clock", self.tick)
+
+    def _pause(self, _: object = None) -> None:
+        self._state.clock_running = False
+
+    def _on_refresh(self, _: object) -> None:
+        if self._state.session.can_redo:
+            self._pause()
+        if not self._state.is_ticking:
+            self._used_at = monotonic()
+
+    def tick(self) -> bool:
+        """Add the real time since the last tick to the session, and return whether the clock still runs."""
+        state = self._state
+        with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
+            if CELL.is_running:
+                return True
+            if state.session.can_redo:  # A cell has called undo; a tick would discard the undone inputs.
+                self._pause()
+            elif monotonic() - self._used_at > IDLE_MINUTES * 60:
+                self._stop(StepOutcome(error=translate("clock.idle", state.lang, minutes=IDLE_MINUTES)))
+            else:
+                try:
+                    self._advance()
+                except Exception as error:
+                    self._stop(StepOutcome(error=state.handle_error(error)))
+        return state.clock_running
+
+    def _stop(self, outcome: StepOutcome) -> None:
+        self._pause()
+        self._state.show_outcome(outcome)
+
+    def _advance(self) -> None:
+        now = monotonic()
+        elapsed = round(now - self._ticked_at, 1)
+        self._ticked_at += elapsed
+        if elapsed <= 0:
+            return
+        is_due = now - self._refreshed_at >= REFRESH_INTERVAL
+        if self._state.tick(min(elapsed, MAX_TICK), refresh=is_due):
+            self._refreshed_at = now
