@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from hasim.lab.model.shell_input import split_commands
+from hasim.session.terminal.shell_input import split_commands
 
 
 def convert_lesson(notebook: Path) -> str:

@@ -10,11 +10,11 @@ import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.shell_input import complete_line, is_complete_command, split_commands
 from hasim.lab.model.user_actions import UserAction, create_run_action, format_prompt
 from hasim.lab.widgets.base import STATIC, add_description, create_label, load_css, update_traits
 from hasim.session import Session
 from hasim.session.inputs import RunAction
+from hasim.session.terminal.shell_input import complete_line, is_complete_command, split_commands
 
 
 class TerminalWidget(anywidget.AnyWidget):
