@@ -39,7 +39,7 @@ def test_arrow_keys_step_through_transitions(journey: Any, tmp_path: Path) -> No
     assert "hasim lab --cib node1/pe-input-" in page.inner_text("details.current[open]")
     assert "httpd（node1）: 1。" in page.get_attribute("#cluster-view #plot img", "alt")
     journey.photograph("incident")
-    page.click("details summary >> nth=0")
+    page.click("#transitions summary >> nth=0")
     page.wait_for_selector("[data-node='node1'] [data-key='httpd']")
     journey.click_and_observe(".hs-replay", "() => !!document.querySelector('[data-hasim-playing=true]')")
 

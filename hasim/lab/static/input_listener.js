@@ -146,6 +146,7 @@ function initialize({ model }) {
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
     if (target.closest("[role=slider]") && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
+    if (target.closest(".hs-events[open]") || (event.key === " " && target.closest(".hs-events"))) return; // see caption.js
     consume(event);
     model.send({ key: event.key });
   }

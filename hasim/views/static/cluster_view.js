@@ -196,10 +196,15 @@ function render({ model, el }) {
   root.dataset.hasimBoard = model.get("board");
   root.tabIndex = 0;
   root.setAttribute("role", "region");
-  const [caption, view, chart, playback, announcement] =
-    ["hs-caption", "hs-view", "hs-plot", "hs-playback", "hs-announcement"].map((name) => createElement("div", name));
+  const [view, chart, announcement] = ["hs-view", "hs-plot", "hs-announcement"].map((name) => createElement("div", name));
+  const narration = createCaption({
+    onSelect: (index) => { stop(); drawFrame(index, measureResources(), index === data.frames.length - 1); },
+    onReplay: () => play(),
+    onDownload: () => model.send({ download: true }),
+  });
+  const caption = narration.element;
   announcement.setAttribute("role", "status");
-  root.append(caption, view, chart, playback, announcement);
+  root.append(caption, view, chart, announcement);
   el.append(root);
   const spoilerStyle = document.head.appendChild(document.createElement("style"));
   let data = model.get("view_data"), current = -1, timer = 0, isSkipped = false;
@@ -217,14 +222,11 @@ function render({ model, el }) {
     const frame = data.frames[index];
     current = index;
     root.dataset.hasimTime = frame.time;
-    const text = frame.text || data.summary || (data.placeholder || isLarge() ? "" : data.labels.hint);
-    caption.replaceChildren(createElement("time", "", frame.clock),
-      data.question ? createElement("strong", "hs-question", data.question) : createElement("span", "", text));
+    narration.show(data, index, { isResult, lastPlayed, hint: data.placeholder || isLarge() ? "" : data.labels.hint });
     const content = data.placeholder ? createElement("div", "hs-placeholder", data.placeholder) : createDiagram(frame, data.labels);
     content.style.setProperty("--rows", countReservedRows());
     view.replaceChildren(content);
-    if (isResult) showSummary();
-    updateFrameList();
+    if (isResult) highlightMoves();
     layOut();
     if (previousBoxes && !prefersReducedMotion()) animateMoves(previousBoxes);
   }
@@ -232,13 +234,6 @@ function render({ model, el }) {
   /** Count the rows that every card reserves, so that cards keep their size during the animation. */
   const countReservedRows = () => Math.min(MAX_RESERVED_ROWS,
     Math.max(...data.frames.flatMap((frame) => frame.nodes.map((node) => node.resources.length + node.restrictions.length))));
-
-  function updateFrameList() {
-    for (const [index, button] of [...playback.querySelectorAll("[data-frame]")].entries()) {
-      button.setAttribute("aria-current", index === current ? "step" : "false");
-      button.parentElement.classList.toggle("upcoming", index > lastPlayed);
-    }
-  }
 
   /** In the side panel, shrink the diagram until the plot below it is visible without scrolling. */
   function fitPanel() {
@@ -272,8 +267,7 @@ function render({ model, el }) {
     caption.style.minHeight = "";
     if (!isLarge() || !view.clientHeight) return;
     const mapFrames = (measure) => data.frames.map((_, index) => {
-      drawFrame(index);
-      if (index === data.frames.length - 1) showSummary();
+      drawFrame(index, null, index === data.frames.length - 1);
       view.querySelector(".hs-wires")?.remove();
       return measure();
     });
@@ -285,10 +279,8 @@ function render({ model, el }) {
     else showResult();
   }
 
-  /** Replace the caption with the summary, and highlight the resources that have moved. */
-  function showSummary() {
-    if (data.summary) caption.lastChild.textContent = data.summary;
-    if (data.translation) caption.lastChild.append(createElement("p", "", data.translation));
+  /** Highlight the resources that have moved. */
+  function highlightMoves() {
     for (const [key, origin] of Object.entries(data.moved)) {
       const resource = view.querySelector(`[data-key="${CSS.escape(key)}"]`);
       resource?.classList.add("moved");
@@ -349,20 +341,6 @@ function render({ model, el }) {
     drawFrame(data.frames.length - 1, null, true);
   }
 
-  function buildPlaybackControls() {
-    playback.replaceChildren();
-    if (data.frames.length < 2) return;
-    const list = createElement("ol", "");
-    data.frames.forEach((frame, index) => {
-      const button = createButton("", frame.text || "…", () => { stop(); drawFrame(index, measureResources()); });
-      button.dataset.frame = index;
-      list.appendChild(createElement("li", "")).append(button);
-    });
-    playback.append(createButton("hs-replay", `▶ ${data.labels.replay}`, () => play()),
-      createButton("hs-download", `⤓ ${data.labels.download}`, () => model.send({ download: true })), list);
-    updateFrameList();
-  }
-
   function update(isFirst) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
@@ -372,7 +350,7 @@ function render({ model, el }) {
     root.dataset.hasimAnimation = data.animation_id;
     root.lang = data.lang;
     root.setAttribute("aria-label", data.labels.region);
-    buildPlaybackControls();
+    narration.update(data);
     const previousBoxes = measureResources();
     fitFontSize();
     announcement.textContent = data.summary;
@@ -426,6 +404,7 @@ function render({ model, el }) {
   return () => {
     stop();
     spoilerStyle.remove();
+    narration.dispose();
     resizeObserver.disconnect();
     cancelAnimationFrame(resizeRequest);
     plot.disconnect();

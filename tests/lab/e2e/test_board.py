@@ -69,7 +69,7 @@ def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[in
 
 LINES = """() => {
   const lines = [...document.querySelectorAll('.hs-playback li button')];
-  const seen = lines.filter((each) => getComputedStyle(each).visibility === 'visible');
+  const seen = lines.filter((each) => !each.closest('.upcoming'));
   const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
   return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
 }"""
@@ -77,8 +77,9 @@ LINES = """() => {
 PLAYING = f"""() =>
   document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
   && document.querySelector('.hs-playback li:nth-child(3)')
-  && [({LINES})(), document.querySelector('.hs-playback').getBoundingClientRect().height]"""
-"""The same with the height of the list, while the animation shows the failed resource."""
+  && [({LINES})(), document.querySelector('.hs-view').getBoundingClientRect().top
+    - document.querySelector('.hs-caption').getBoundingClientRect().top]"""
+"""The same with the space that the caption takes, while the animation shows the failed resource."""
 
 
 def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: Any) -> None:
@@ -92,10 +93,20 @@ def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: 
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
     assert told == at + 1 >= 3
-    assert page.locator(".hs-playback").bounding_box()["height"] == pytest.approx(high, abs=0.01)
     journey.runs("httpd", "node1", "1/3")
+    assert not page.locator(".hs-playback").is_visible()
+    page.focus(".hs-events summary")
+    page.keyboard.press("Enter")
+    page.wait_for_selector(".hs-playback li time")
+    caption, view = (page.locator(selector).bounding_box() for selector in (".hs-caption", ".hs-view"))
+    assert view["y"] - caption["y"] == pytest.approx(high, abs=1)  # The events overlay the diagram.
+    page.keyboard.press("Tab")
+    page.keyboard.press("Escape")
+    page.wait_for_selector(".hs-events:not([open]) summary:focus")
+    page.keyboard.press("Space")
     journey.click_and_observe(".hs-replay", PLAYING)
     journey.runs("httpd", "node1", "1/3")  # to its end
+    page.click(".hs-events summary")
     page.click(".hs-playback [data-frame='0']")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-resource.dead[data-key=httpd]")
 

@@ -41,7 +41,7 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
     page.wait_for_selector(".hs-question")
     journey.photograph("teach-hidden")
     journey.runs("httpd", "node1")  # as it was before
-    assert page.query_selector(".hs-playback button") is None
+    assert page.query_selector(".hs-playback li") is None
     page.click(".hasim-script-reveal")
     journey.runs("httpd", "node2")
     journey.photograph("teach-revealed")
