@@ -314,6 +314,19 @@ class BoardController(ObservableBoardState):
 
         self.run_step("", action, grouped=True)
 
+    def run_in_terminal(self, call: Callable[[], None]) -> None:
+        """Call a method of a `Terminal` as one step, and settle if it has applied an input."""
+
+        def action() -> None:
+            world = self.session.world
+            call()
+            if self.session.world is not world:
+                self.show_progress()
+                if self.should_settle:
+                    self._settle()
+
+        self.run_step("", action, grouped=True)
+
     def _run_action(self, action: UserAction) -> bool:
         """Apply one action and return whether its command succeeded."""
         self._log_input(action)

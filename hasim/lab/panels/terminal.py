@@ -1,8 +1,8 @@
-"""The terminal widget, and the panel with a terminal for each node."""
+"""The Terminal tab: two panes, each logged in to a node of the learner's choice."""
 
-import re
-from collections.abc import Callable
+from dataclasses import asdict
 from typing import Any
+from uuid import uuid4
 
 import anywidget
 import ipywidgets as widgets
@@ -10,157 +10,144 @@ import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.user_actions import UserAction, create_run_action, format_prompt
-from hasim.lab.widgets.base import STATIC, add_description, create_label, load_css, update_traits
-from hasim.session import Session
-from hasim.session.inputs import RunAction
-from hasim.session.terminal.shell_input import complete_line, is_complete_command, split_commands
+from hasim.lab.widgets.base import STATIC, load_css, update_traits
+from hasim.session.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
+
+MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}
+LABELS = (
+    "node",
+    "keys",
+    "running_keys",
+    "widen",
+    "save",
+    "cancel",
+    "editor_keys",
+    "editor_command",
+    "editor_unsaved",
+    "editor_unknown",
+)
 
 
-class TerminalWidget(anywidget.AnyWidget):
-    """Shows `screen` above `prompt`; the arrow keys walk through `history`, oldest first.
-
-    `run` is called with the typed text, `complete` with the text and the cursor position when Tab is pressed, `clear`
-    when Ctrl+L is pressed.
-    """
+class TerminalPane(anywidget.AnyWidget):
+    """Shows the `Terminal` of the selected node. The browser edits the line and sends one request at a time."""
 
     _esm = STATIC / "terminal.js"
     _css = load_css("terminal")
-    screen = traitlets.Unicode().tag(sync=True)
-    prompt = traitlets.Unicode().tag(sync=True)
-    history = traitlets.List(traitlets.Unicode()).tag(sync=True)
-    label = traitlets.Unicode().tag(sync=True)
+    nodes = traitlets.List(traitlets.Unicode()).tag(sync=True)
+    labels = traitlets.Dict().tag(sync=True)
+    text = traitlets.Unicode().tag(sync=True)
+    state = traitlets.Dict().tag(sync=True)
+    """The node, the history, and the name and fields of the mode."""
+    reply = traitlets.Dict().tag(sync=True)
+    """The answer to the last request. Unlike a custom message, a trait arrives together with the new screen."""
+    wants_focus = traitlets.Bool().tag(sync=True)
+    """Reset by the browser once the pane is visible and has taken the focus."""
 
-    def __init__(
-        self, run: Callable[[str], None], complete: Callable[[str, int], None], clear: Callable[[], None]
-    ) -> None:
-        super().__init__()
-        self._run, self._complete, self._clear = run, complete, clear
-        self.on_msg(lambda _, content, __: self.hear(content))
+    def __init__(self, controller: BoardController, node: str, lang: str) -> None:
+        labels = {name: translate(f"panel.terminal.{name}", lang) for name in LABELS}
+        super().__init__(nodes=list(controller.session.nodes), labels=labels)
+        self._controller, self._node, self._lang = controller, node, lang
+        self._terminals: dict[str, Terminal] = {}
+        self._editor_keys: dict[str, str] = {}
+        """Identifies the open editor on each node, whose unsaved text only the browser has."""
+        self.on_msg(lambda _, content, __: self.handle_request(content))
+        self.refresh()
 
-    def hear(self, content: Any) -> None:
-        """Handle a message from the browser."""
-        if "run" in content:
-            self._run(str(content["run"]))
-        elif "complete" in content:
-            self._complete(str(content["complete"]), int(content["at"]))
-        elif "clear" in content:
-            self._clear()
+    @property
+    def terminal(self) -> Terminal:
+        """The terminal of the selected node."""
+        if self._node not in self._terminals:
+            self._terminals[self._node] = Terminal(self._controller.session, self._node, self._lang)
+        return self._terminals[self._node]
 
-    def set_input(self, line: str, at: int | None = None) -> None:
-        """Replace the text on the input line and place the cursor, by default at its end."""
-        self.send({"line": line, "at": len(line) if at is None else at})
+    def refresh(self) -> None:
+        """Show the terminal after it has caught up with the session."""
+        terminal, node = self.terminal, self._node
+        terminal.sync(self._controller.session)
+        mode = terminal.mode
+        state = {
+            "node": node,
+            "label": translate("panel.terminal.label", self._lang, node=terminal.host),
+            "history": list(terminal.history),
+            "mode": MODE_NAMES[type(mode)],
+            **asdict(mode),
+        }
+        if isinstance(mode, EditorMode):
+            state["key"] = self._editor_keys.setdefault(node, f"hasim-editor-{uuid4().hex}")
+        else:
+            self._editor_keys.pop(node, None)
+        with self.hold_sync():
+            update_traits(self, text=terminal.text, state=state)
 
+    def handle_request(self, request: dict[str, Any]) -> None:
+        """Handle a request from the browser, which waits for the reply even if the request fails."""
+        reply = {"id": request.get("id")}
+        with self.hold_sync():
+            try:
+                reply |= self._dispatch(request)
+                self.refresh()
+            finally:
+                self.reply = reply
 
-MAX_COMMANDS = 50
-"""The greatest number of commands that are shown with their output."""
-MAX_OUTPUT_LENGTH = 20_000
-"""The greatest number of characters of an output that are shown; a longer one is shown without its middle."""
-COLOURS = re.compile(r"\x1b\[[0-9;]*[a-zA-Z]")
+    def _dispatch(self, request: dict[str, Any]) -> dict[str, Any]:
+        terminal, run = self.terminal, self._controller.run_in_terminal
+        terminal.sync(self._controller.session)
+        match request:
+            case {"type": "select", "node": node} if node in self.nodes:
+                self._node = node
+            case {"type": "complete", "line": str(line), "cursor": int(cursor)}:
+                return self._complete(line, cursor)
+            case {"type": "clear"}:
+                terminal.clear()
+            case {"type": "submit", "text": str(text)}:
+                run(lambda: terminal.submit(text))
+            case {"type": "interrupt", "line": str(line)}:
+                run(lambda: terminal.interrupt(line))
+            case {"type": "eof"}:
+                run(terminal.send_eof)
+            case {"type": "save", "text": str(text)}:
+                run(lambda: terminal.save(text))
+                self._forget_closed_editor()
+            case {"type": "cancel"}:
+                run(terminal.cancel)
+                self._forget_closed_editor()
+        return {}
+
+    def _complete(self, line: str, cursor: int) -> dict[str, Any]:
+        """Complete a line. The browser counts the cursor position in UTF-16 code units."""
+        before = line.encode("utf-16-le", "replace")[: 2 * cursor].decode("utf-16-le", "ignore")
+        completion = self.terminal.complete(line, len(before))
+        units = len(completion.line[: completion.cursor].encode("utf-16-le", "replace")) // 2
+        return {"line": completion.line, "cursor": units}
+
+    def _forget_closed_editor(self) -> None:
+        """Give a new key to an editor that the next pasted command has opened."""
+        mode = self.terminal.mode
+        if not (isinstance(mode, EditorMode) and mode.error) and not self._controller.outcome.error:
+            self._editor_keys.pop(self._node, None)
 
 
 class TerminalPanel:
-    """A node to select, and its terminal; the arrow keys recall earlier commands."""
+    """Two panes side by side, which start on the first two nodes."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self._cleared: dict[str, int] = {}
-        self._offers: tuple[str, ...] = ()
-        self._node = widgets.Dropdown(
-            options=controller.session.nodes, layout=widgets.Layout(width="9em", margin="2px")
-        )
-        self._node.observe(lambda _: self.refresh(), "value")
-        self._node.add_class("hasim-terminal-node")
-        self.terminal = TerminalWidget(self._enter, self._complete, self._clear)
-        keys = create_label(translate("panel.terminal.keys", lang))
-        row = widgets.HBox([add_description(translate("panel.terminal.node", lang), self._node), keys])
-        self.widget = widgets.VBox([row, self.terminal])
+        self._controller = controller
+        nodes = controller.session.nodes
+        self.panes = tuple(TerminalPane(controller, node, lang) for node in (*nodes, *nodes)[:2])
+        self.widget = widgets.HBox(self.panes)
+        self.widget.add_class("hasim-terminals")
+        controller.observe(self._on_tick, "ticks")
+        self.widget.observe(lambda _: controller.unobserve(self._on_tick, "ticks"), "comm")  # When it is closed.
 
     def refresh(self) -> None:
-        """Show the commands of the selected node and their output, and update the history."""
-        session, node = self._controller.session, self._node.value
-        since = self._cleared[node] = min(self._cleared.get(node, 0), len(session.history))
-        shown = format_transcript(session, node, since, self._lang)
-        if self._offers:
-            shown = "\n".join(filter(None, [shown, format_columns(self._offers)]))
-        with self.terminal.hold_sync():  # history and screen must change together
-            update_traits(
-                self.terminal,
-                screen=shown,
-                prompt=format_prompt(session.world, node).rstrip(),
-                history=list(list_command_history(session, node)),
-                label=translate("panel.terminal.label", self._lang, node=node),
-            )
+        """Update both panes from the session."""
+        for pane in self.panes:
+            pane.refresh()
 
-    def _enter(self, text: str) -> None:
-        """Run the typed or pasted commands; if the last one is incomplete, let the learner continue it."""
-        self._offers = ()
-        node, lines = self._node.value, split_commands(text)
-        if not lines:
+    def focus(self) -> None:
+        """Move the keyboard focus to the left pane as soon as it is visible."""
+        self.panes[0].wants_focus = True
+
+    def _on_tick(self, _: object) -> None:
+        if self._controller.panel == "terminal" and not self._controller.hidden:
             self.refresh()
-        elif not is_complete_command(lines[-1]):
-            self.terminal.set_input(text if text.endswith("\n") else f"{text}\n")
-        else:
-            self._controller.run_actions(lambda: _combine_lines(node, lines))
-
-    def _complete(self, text: str, cursor: int) -> None:
-        completion = complete_line(self._controller.session.world, self._node.value, text, cursor)
-        self._offers = completion.candidates if completion.line == text else ()
-        if completion.line != text:
-            self.terminal.set_input(completion.line, completion.cursor)
-        self.refresh()
-
-    def _clear(self) -> None:
-        """Clear the screen; the session keeps the output."""
-        self._offers = ()
-        self._cleared[self._node.value] = len(self._controller.session.history)
-        self.refresh()
-
-
-def _combine_lines(node: str, lines: list[str]) -> UserAction:
-    """Combine lines into one action that runs all of them, even after a failure."""
-    return UserAction(
-        create_run_action(node, lines[-1]).data,
-        first=tuple(create_run_action(node, line) for line in lines[:-1]),
-        always=True,
-    )
-
-
-def list_command_history(session: Session, node: str) -> tuple[str, ...]:
-    """Return the distinct commands typed on a node, including undone ones, latest last."""
-    steps = (*session.history, *session.redo_stack)
-    lines = [
-        step.input.action.line
-        for step in steps
-        if isinstance(step.input.action, RunAction) and step.input.action.node == node
-    ]
-    return tuple(reversed(dict.fromkeys(reversed(lines))))
-
-
-def format_transcript(session: Session, node: str, since: int = 0, lang: str = "en") -> str:
-    """Return the last commands on a node with their output, skipping the first `since` inputs."""
-    worlds = [session.initial_world, *(step.world for step in session.history)]
-    entries = []
-    for before, step in list(zip(worlds, session.history, strict=False))[since:]:
-        action = step.input.action
-        if isinstance(action, RunAction) and action.node == node:
-            printed = truncate_middle(COLOURS.sub("", step.result.stdout + step.result.stderr), lang)
-            entries.append(f"{format_prompt(before, node)}{action.line}\n{printed.rstrip(chr(10))}".rstrip("\n"))
-    return "\n".join(entries[-MAX_COMMANDS:])
-
-
-def truncate_middle(text: str, lang: str) -> str:
-    """Shorten a long text by removing its middle."""
-    if len(text) <= MAX_OUTPUT_LENGTH:
-        return text
-    half = MAX_OUTPUT_LENGTH // 2
-    left_out = translate("panel.terminal.left_out", lang, count=len(text) - 2 * half)
-    return f"{text[:half]}\n{left_out}\n{text[-half:]}"
-
-
-def format_columns(words: tuple[str, ...], width: int = 100) -> str:
-    """Arrange words in columns, as a shell lists completions."""
-    column_width = max(map(len, words)) + 2
-    count = max(width // column_width, 1)
-    rows = [words[start : start + count] for start in range(0, len(words), count)]
-    return "\n".join("".join(word.ljust(column_width) for word in row).rstrip() for row in rows)

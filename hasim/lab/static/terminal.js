@@ -1,99 +1,580 @@
-// A line-based terminal: the output of earlier commands, then the prompt and an input field.
-// Enter runs, Shift+Enter inserts a newline, arrows browse the history, Tab completes, Ctrl+L clears, Ctrl+C cancels.
-// On an empty line, Tab moves the focus as usual. Escape always leaves the field.
+// One terminal pane. The line is edited in the browser, so typing needs no kernel; finished lines are sent as requests.
+// The screen is JupyterLab's xterm.js and the editor is its CodeMirror. Other front ends get an input and a textarea.
 
-function render({ model, el }) {
-  el.classList.add("hasim-term");
-  const screen = document.createElement("pre");
-  screen.className = "hasim-terminal";
-  screen.tabIndex = 0;
-  screen.setAttribute("role", "log");
-  const line = document.createElement("div");
-  line.className = "hasim-terminal-line";
-  const prompt = document.createElement("span");
-  const input = document.createElement("textarea");
-  input.rows = 1;
-  input.spellcheck = false;
-  input.autocapitalize = "off";
-  input.autocomplete = "off";
-  input.className = "hasim-terminal-input";
-  input.dataset.lmSuppressShortcuts = "true";
-  line.append(prompt, input);
-  el.append(screen, line);
+const CLEAR_SCREEN = "\x1b[H\x1b[2J\x1b[3J", SAVE_CURSOR = "\x1b7", RESTORE_CURSOR = "\x1b8";
+const SHOW_CURSOR = "\x1b[?25h", HIDE_CURSOR = "\x1b[?25l";
+const SCROLL_KEYS = { ArrowUp: -1, ArrowDown: 1 };
+const PAGE_KEYS = { PageUp: -1, PageDown: 1 };
 
-  let historyIndex = null; // null while editing a new line
-  let draft = "";
-
-  const resizeInput = () => { input.rows = Math.min(12, input.value.split("\n").length); };
-  const setInput = (text, cursor = text.length) => {
-    input.value = text;
-    input.setSelectionRange(cursor, cursor);
-    resizeInput();
-  };
-  const draw = () => {
-    screen.textContent = model.get("screen");
-    screen.style.display = model.get("screen") ? "" : "none";
-    screen.scrollTop = screen.scrollHeight;
-    prompt.textContent = model.get("prompt");
-    input.setAttribute("aria-label", model.get("label"));
-    screen.setAttribute("aria-label", model.get("label"));
-  };
-  const recall = (step) => {
-    const lines = model.get("history");
-    const next = (historyIndex === null ? lines.length : historyIndex) + step;
-    if (next < 0 || next > lines.length || !lines.length) return;
-    if (historyIndex === null) draft = input.value;
-    historyIndex = next === lines.length ? null : next;
-    setInput(historyIndex === null ? draft : lines[historyIndex]);
-  };
-  const resetHistory = () => { historyIndex = null; draft = ""; };
-  const run = () => {
-    const text = input.value;
-    setInput("");
-    resetHistory();
-    if (text.trim()) model.send({ run: text });
-  };
-
-  /** Run `action` if `applies`; the result says whether the key was consumed. */
-  const handle = (applies, action) => {
-    if (applies) action();
-    return applies;
-  };
-  const keys = {
-    Enter: (event) => handle(!event.shiftKey, run),
-    ArrowUp: () => handle(!input.value.slice(0, input.selectionStart).includes("\n"), () => recall(-1)),
-    ArrowDown: () => handle(!input.value.slice(input.selectionEnd).includes("\n"), () => recall(1)),
-    Tab: (event) => {
-      if (event.shiftKey || !input.value.trim()) return false;
-      model.send({ complete: input.value, at: input.selectionStart });
-      return true;
-    },
-    Escape: () => handle(true, () => input.blur()),
-  };
-  const controlKeys = {
-    l: () => handle(true, () => model.send({ clear: true })),
-    u: () => handle(true, () => setInput(input.value.slice(input.selectionStart), 0)),
-    c: () => handle(input.selectionStart === input.selectionEnd, () => { setInput(""); resetHistory(); }),
-  };
-  input.addEventListener("keydown", (event) => {
-    if (event.isComposing) return; // Enter confirms IME input instead of running the line
-    const handler = event.ctrlKey && !event.altKey && !event.metaKey ? controlKeys[event.key.toLowerCase()] : keys[event.key];
-    if (handler?.(event)) event.preventDefault();
-    event.stopPropagation();
-  });
-  input.addEventListener("input", resizeInput);
-  screen.addEventListener("click", () => { if (!String(window.getSelection())) input.focus(); });
-
-  const onMessage = (message) => {
-    if ("line" in message) setInput(message.line, message.at);
-  };
-  for (const name of ["screen", "prompt", "label"]) model.on(`change:${name}`, draw);
-  model.on("msg:custom", onMessage);
-  draw();
-  return () => {
-    for (const name of ["screen", "prompt", "label"]) model.off(`change:${name}`, draw);
-    model.off("msg:custom", onMessage);
-  };
+function createElement(tag, className, properties = {}, attributes = {}) {
+  const element = Object.assign(document.createElement(tag), { className, ...properties });
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
+  return element;
 }
 
-export default { render };
+/** Remove the control characters with which simulated output could drive xterm.js. */
+const stripControls = (text) => text.replace(/[^\P{Cc}\n\t](\[[0-9;?]*[a-zA-Z])?/gu, "");
+
+/** Return a name such as "Enter", "Shift+Tab" or "Ctrl+c". */
+function nameKey({ ctrlKey, altKey, metaKey, shiftKey, key }) {
+  const modifiers = [ctrlKey && "Ctrl", altKey && "Alt", metaKey && "Meta", shiftKey && "Shift"].filter(Boolean);
+  return [...modifiers, key.length === 1 ? key.toLowerCase() : key].join("+");
+}
+
+function consume(event) {
+  event.preventDefault();
+  event.stopPropagation();
+}
+
+/** Load modules that JupyterLab shares with hasim's extension; resolve to null in other front ends. */
+async function loadShared(...names) {
+  try {
+    return await Promise.all(names.map((name) => window._JUPYTERLAB.hasim.loadShared(name)));
+  } catch {
+    return null;
+  }
+}
+
+const graphemes = new Intl.Segmenter();
+const findPreviousCharacter = (line, cursor) => graphemes.segment(line).containing(cursor - 1)?.index ?? 0;
+const findNextCharacter = (line, cursor) => cursor + (graphemes.segment(line).containing(cursor)?.segment.length ?? 0);
+const findPreviousWord = (line, cursor) => line.slice(0, cursor).search(/\S*\s*$/);
+const findNextWord = (line, cursor) => cursor + line.slice(cursor).match(/^\s*\S*/)[0].length;
+const findStart = () => 0;
+const findEnd = (line) => line.length;
+const MOVE_KEYS = {
+  ArrowLeft: findPreviousCharacter, "Ctrl+b": findPreviousCharacter, ArrowRight: findNextCharacter, "Ctrl+f": findNextCharacter,
+  "Ctrl+ArrowLeft": findPreviousWord, "Alt+ArrowLeft": findPreviousWord, "Alt+b": findPreviousWord,
+  "Ctrl+ArrowRight": findNextWord, "Alt+ArrowRight": findNextWord, "Alt+f": findNextWord,
+  Home: findStart, "Ctrl+a": findStart, End: findEnd, "Ctrl+e": findEnd,
+};
+const DELETE_KEYS = {
+  Backspace: findPreviousCharacter, "Shift+Backspace": findPreviousCharacter, "Ctrl+h": findPreviousCharacter,
+  Delete: findNextCharacter, "Ctrl+Backspace": findPreviousWord, "Alt+Backspace": findPreviousWord, "Ctrl+w": findPreviousWord,
+  "Ctrl+u": findStart, "Ctrl+k": findEnd,
+};
+const SHELL_KEYS = {
+  Enter: (input) => input.submit(),
+  "Shift+Enter": (input) => input.submit(),
+  Tab: (input) => input.enqueue({ type: "complete", line: input.line, cursor: input.cursor }),
+  ArrowUp: (input) => input.recall(-1),
+  ArrowDown: (input) => input.recall(1),
+  "Ctrl+c": (input) => input.interrupt(),
+  "Ctrl+d": (input) => (input.line ? input.press("Delete") : input.enqueue({ type: "eof" })),
+  "Ctrl+l": (input) => input.enqueue({ type: "clear" }),
+};
+
+/** The line being typed and the requests that wait for the kernel. It outlives the views of the widget. */
+class TerminalInput extends EventTarget {
+  line = "";
+  cursor = 0;
+  queue = []; // requests that have not been sent
+  sent = null; // the request that the kernel has not answered
+  held = []; // keys that must see the result of a pending completion
+  recalled = null; // {lines, index} while browsing the history
+
+  constructor(model) {
+    super();
+    this.model = model;
+    this.state = model.get("state");
+  }
+
+  get isBusy() { return this.sent !== null || this.queue.length > 0; }
+
+  get isCompleting() { return this.state.mode === "prompt" && [this.sent, ...this.queue].some((request) => request?.type === "complete"); }
+
+  /** Take in a change from the kernel, and send the next request. */
+  receive() {
+    const previous = this.state, reply = this.model.get("reply");
+    this.state = this.model.get("state");
+    const isAnswer = this.sent !== null && reply.id === this.sent.id;
+    if (isAnswer) {
+      if ("line" in reply) this.applyCompletion(this.sent, reply);
+      this.sent = null;
+    }
+    const isPasswordAbandoned = previous.echo === false && this.state.echo !== false && !isAnswer;
+    if (this.state.mode === "closed" || isPasswordAbandoned) this.discard();
+    while (this.held.length && !this.isCompleting) this.held.shift()();
+    this.flush();
+  }
+
+  /** Replace the completed part of the line, keeping what has been typed since Tab. */
+  applyCompletion(request, reply) {
+    const before = request.line.slice(0, request.cursor);
+    if (this.line === request.line) this.setLine(reply.line, reply.cursor);
+    else if (this.line.startsWith(before))
+      this.setLine(reply.line.slice(0, reply.cursor) + this.line.slice(before.length), this.cursor + reply.cursor - before.length);
+  }
+
+  flush() {
+    const isWaitingForPrompt = ["submit", "eof", "complete"].includes(this.queue[0]?.type) && this.state.mode !== "prompt";
+    if (!this.sent && this.queue.length && !isWaitingForPrompt) {
+      this.sent = { ...this.queue.shift(), id: Math.random().toString(36).slice(2) };
+      this.model.send(this.sent);
+    }
+    this.dispatchEvent(new Event("change"));
+  }
+
+  enqueue(request, { first = false } = {}) {
+    this.queue[first ? "unshift" : "push"](request);
+    this.flush();
+  }
+
+  discard() {
+    this.queue = this.queue.filter((request) => request.type === "select");
+    this.held = [];
+    this.recalled = null;
+    this.setLine("");
+  }
+
+  setLine(line, cursor = line.length) {
+    Object.assign(this, { line, cursor });
+  }
+
+  /** Insert typed or pasted text. Its finished lines are submitted together. */
+  insert(text) {
+    const clean = stripControls(text.replace(/\r\n?/g, "\n")), end = clean.lastIndexOf("\n");
+    if (this.state.mode === "closed") return;
+    if ((this.held.length || end >= 0) && this.hold(() => this.insert(text))) return;
+    const before = this.line.slice(0, this.cursor), after = this.line.slice(this.cursor);
+    if (end >= 0) {
+      this.line = before + clean.slice(0, end);
+      this.submit();
+    }
+    const typed = end >= 0 ? clean.slice(end + 1) : before + clean;
+    this.setLine(typed + after, typed.length);
+    this.flush();
+  }
+
+  hold(action) {
+    if (this.isCompleting) this.held.push(action);
+    return this.isCompleting;
+  }
+
+  press(key) {
+    if (key !== "Ctrl+c" && this.hold(() => this.press(key))) return;
+    if (key in MOVE_KEYS) this.cursor = MOVE_KEYS[key](this.line, this.cursor);
+    else if (key in DELETE_KEYS) {
+      const other = DELETE_KEYS[key](this.line, this.cursor);
+      const start = Math.min(this.cursor, other), end = Math.max(this.cursor, other);
+      this.setLine(this.line.slice(0, start) + this.line.slice(end), start);
+    } else if (this.state.mode !== "closed") SHELL_KEYS[key](this);
+    this.flush();
+  }
+
+  submit() {
+    const text = this.line;
+    this.recalled = null;
+    this.setLine("");
+    this.enqueue({ type: "submit", text });
+  }
+
+  interrupt() {
+    const line = this.state.mode === "prompt" && this.state.echo ? this.line : "";
+    this.discard();
+    this.enqueue({ type: "interrupt", line });
+  }
+
+  select(node) {
+    this.queue = [];
+    this.discard();
+    this.enqueue({ type: "select", node });
+  }
+
+  recall(step) {
+    if (this.state.echo === false) return;
+    const lines = [...this.state.history, ...this.listPendingLines().filter(Boolean), this.line];
+    this.recalled ??= { lines, index: lines.length - 1 };
+    const { lines: known, index } = this.recalled;
+    if (known[index + step] === undefined) return;
+    known[index] = this.line;
+    this.recalled.index += step;
+    this.setLine(known[index + step]);
+  }
+
+  listPendingLines() {
+    return [this.sent, ...this.queue].filter((request) => request?.type === "submit").flatMap(({ text }) => text.split("\n"));
+  }
+
+  /** Return what to show: the output, the prompt, and the visible line with the position of its cursor. */
+  getDisplay() {
+    const { mode, screen, prompt = "", echo = true } = this.state, pending = this.listPendingLines();
+    if (typeof screen === "string") return { output: screen.trimEnd(), prompt: "", line: "", cursor: 0, isFullScreen: true };
+    const typedAhead = pending.map((line) => `${echo ? line : ""}\n`).join("");
+    return {
+      output: this.model.get("text") + (pending.length ? prompt + typedAhead : ""),
+      prompt: mode === "prompt" && !pending.length ? prompt : "",
+      line: echo ? this.line : "",
+      cursor: echo ? this.cursor : 0,
+    };
+  }
+}
+
+/** JupyterLab's terminal widget, connected to a TerminalInput instead of a server. */
+class XtermScreen {
+  static async create(host, input) {
+    const modules = await loadShared("@jupyterlab/terminal", "@lumino/signaling", "@lumino/widgets");
+    if (!modules) return null;
+    const [{ Terminal }, { Signal }, { Widget }] = modules;
+    const connection = {
+      name: "", connectionStatus: "connected", isDisposed: false,
+      send({ type, content }) {
+        // Escape sequences are the keys that have no function here.
+        if (type === "stdin" && !content[0].startsWith("\x1b")) input.insert(content[0]);
+      },
+    };
+    for (const name of ["messageReceived", "disposed", "connectionStatusChanged"]) connection[name] = new Signal(connection);
+    const { fontFamily, fontSize } = getComputedStyle(host);
+    const widget = new Terminal(connection, {
+      fontFamily, fontSize: Number.parseFloat(fontSize), lineHeight: 1.1, scrollback: 20000, cursorBlink: false, convertEol: true,
+    });
+    await widget.ready.catch(() => {});
+    // The widget has no public access to its xterm.js instance, which is needed for scrolling.
+    return widget._term ? new XtermScreen(host, widget, Widget) : null;
+  }
+
+  editsLine = false;
+  written = null; // the text on the screen, if the cursor is at its end
+  drawn = null; // the escape sequence that would draw the current screen
+
+  constructor(host, widget, Widget) {
+    Object.assign(this, { host, widget, Widget, term: widget._term });
+    host.xterm = this.term; // a canvas has no text that tests could read
+    this.log = createElement("pre", "hasim-terminal-log", {}, { role: "log" });
+    host.append(widget.node, this.log);
+    // Widget.attach and Widget.detach throw if the page has already removed the host.
+    widget.processMessage(Widget.Msg.AfterAttach);
+    widget.processMessage(Widget.Msg.UpdateRequest);
+    this.field = this.term.textarea;
+    this.term.onResize(() => { this.written = this.drawn = null; if (this.display) this.draw(this.display); });
+    this.themeObserver = new MutationObserver(() => widget.setOption("theme", "inherit"));
+    this.themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-name"] });
+  }
+
+  fit() {
+    this.widget.setOption("fontSize", Number.parseFloat(getComputedStyle(this.host).fontSize));
+    this.widget.processMessage(this.Widget.Msg.FitRequest);
+  }
+
+  draw(display) {
+    this.display = display;
+    if (this.isWriting) return;
+    const { output, prompt, line, cursor, isFullScreen } = display, { term } = this;
+    const before = stripControls(output + prompt + line.slice(0, cursor)), after = line.slice(cursor);
+    const frame = `${CLEAR_SCREEN}${before}${SAVE_CURSOR}${after}${RESTORE_CURSOR}${isFullScreen ? HIDE_CURSOR : SHOW_CURSOR}`;
+    if (frame === this.drawn) return;
+    // Redrawing everything leaves wrapping and character widths to xterm.js; only appending is cheaper.
+    const isAppended = !after && !isFullScreen && this.written !== null && before.startsWith(this.written);
+    const { viewportY, baseY } = term.buffer.active, keepsScroll = viewportY < baseY && isFullScreen;
+    this.isWriting = true;
+    term.write(isAppended ? before.slice(this.written.length) : frame, () => {
+      this.isWriting = false;
+      if (this.widget.isDisposed) return;
+      if (keepsScroll) term.scrollToLine(viewportY);
+      else if (!isAppended) term.scrollToBottom();
+      this.draw(this.display);
+    });
+    this.drawn = frame;
+    this.written = after || isFullScreen ? null : before;
+    updateLog(this.log, display);
+  }
+
+  hasSelection() { return this.term.hasSelection(); }
+  scrollLines(count) { this.term.scrollLines(count); }
+  scrollPages(count) { this.term.scrollPages(count); }
+  scrollToBottom() { this.term.scrollToBottom(); }
+
+  dispose() {
+    this.themeObserver.disconnect();
+    this.widget.processMessage(this.Widget.Msg.AfterDetach);
+    this.widget.dispose();
+  }
+}
+
+/** Show the output in an element with the role "log", so that screen readers announce only what is appended. */
+function updateLog(log, { output, isFullScreen }) {
+  const text = stripControls(output), shown = log.textContent;
+  if (text === shown) return;
+  const isAppended = !isFullScreen && text.startsWith(shown);
+  log.setAttribute("aria-live", isAppended ? "polite" : "off");
+  if (isAppended) log.append(text.slice(shown.length));
+  else log.textContent = text;
+}
+
+/** The output above a native input, for front ends without xterm.js. */
+class PlainScreen {
+  editsLine = true;
+
+  constructor(host, input) {
+    this.input = input;
+    this.log = createElement("pre", "", {}, { role: "log" });
+    this.prompt = createElement("span", "");
+    this.field = createElement("input", "", { spellcheck: false, autocapitalize: "off", autocomplete: "off" });
+    const row = createElement("div", "hasim-terminal-line");
+    row.append(this.prompt, this.field);
+    this.box = createElement("div", "hasim-terminal-plain");
+    this.box.append(this.log, row);
+    host.append(this.box);
+    for (const type of ["input", "keyup", "click"]) this.field.addEventListener(type, () => this.readLine());
+    this.box.addEventListener("click", () => { if (!this.hasSelection()) this.field.focus({ preventScroll: true }); });
+  }
+
+  readLine() { this.input.setLine(this.field.value, this.field.selectionStart); }
+
+  draw(display) {
+    const { box, field, input } = this, isAtBottom = box.scrollTop + box.clientHeight >= box.scrollHeight - 2;
+    updateLog(this.log, display);
+    this.prompt.textContent = stripControls(display.prompt);
+    const type = input.state.echo === false ? "password" : "text";
+    if (field.type !== type) field.type = type;
+    if (field.value !== input.line) {
+      field.value = input.line;
+      field.setSelectionRange(input.cursor, input.cursor);
+    }
+    if (isAtBottom) this.scrollToBottom();
+  }
+
+  hasSelection() { return this.field.selectionStart !== this.field.selectionEnd || String(getSelection()) !== ""; }
+  scrollLines(count) { this.box.scrollTop += count * this.field.offsetHeight; }
+  scrollPages(count) { this.box.scrollTop += count * this.box.clientHeight; }
+  scrollToBottom() { this.box.scrollTop = this.box.scrollHeight; }
+  fit() { this.scrollToBottom(); }
+  dispose() {}
+}
+
+/** Put CodeMirror, or else a textarea, into `parent`. */
+function createTextField(modules, parent, text, label, onChange) {
+  if (!modules) {
+    const area = createElement("textarea", "", { value: text, spellcheck: false }, { "aria-label": label });
+    area.addEventListener("input", () => onChange(area.value));
+    area.setSelectionRange(0, 0);
+    parent.append(area);
+    return { focus: () => area.focus({ preventScroll: true }), destroy() {} };
+  }
+  const [{ EditorView, keymap, lineNumbers }, { history, historyKeymap, standardKeymap, insertNewline }] = modules;
+  const extensions = [
+    lineNumbers(), history(), EditorView.lineWrapping,
+    keymap.of([{ key: "Enter", run: insertNewline }, ...standardKeymap, ...historyKeymap]),
+    EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
+    EditorView.updateListener.of((update) => { if (update.docChanged) onChange(update.state.doc.toString()); }),
+  ];
+  return new EditorView({ doc: text, parent, extensions });
+}
+
+/** The unsaved text of an editor, which survives a reload if the browser allows storage. */
+const drafts = {
+  get(key) { try { return sessionStorage.getItem(key); } catch { return null; } },
+  set(key, text) { try { sessionStorage.setItem(key, text); } catch {} },
+  remove(key) { try { sessionStorage.removeItem(key); } catch {} },
+};
+
+/** A text field with buttons, and a command line for those who type `:wq`. */
+class Editor {
+  constructor(parent, input, labels, modules) {
+    const { title, text, key } = input.state;
+    Object.assign(this, { input, labels, key, original: text, text: drafts.get(key) ?? text, isUntouched: true });
+    this.node = createElement("div", "hasim-editor");
+    const body = createElement("div", "hasim-editor-text"), footer = createElement("div", "hasim-editor-footer");
+    this.error = createElement("pre", "hasim-editor-error", { tabIndex: 0, hidden: true }, { role: "alert" });
+    this.command = createElement("input", "hasim-editor-command", { spellcheck: false, autocomplete: "off" }, { "aria-label": labels.editor_command });
+    this.hint = createElement("span", "hasim-editor-hint", {}, { role: "status" });
+    const buttons = ["save", "cancel"].map((name) =>
+      createElement("button", `hasim-editor-${name}`, { type: "button", textContent: labels[name], onclick: () => this[name]() }));
+    footer.append(this.command, this.hint, ...buttons);
+    this.node.append(body, this.error, footer);
+    parent.append(this.node);
+    this.field = createTextField(modules, body, this.text, title, (changed) => {
+      this.text = changed;
+      drafts.set(key, changed);
+    });
+    body.addEventListener("focusin", () => this.showCommandLine(false));
+    this.node.addEventListener("keydown", (event) => this.onKey(event, body.contains(event.target)), { capture: true });
+    this.showCommandLine(false);
+  }
+
+  showCommandLine(isShown, text = "") {
+    Object.assign(this.command, { hidden: !isShown, value: text });
+    this.hint.textContent = isShown ? this.labels.editor_command : this.labels.editor_keys;
+    if (isShown) this.command.focus({ preventScroll: true });
+  }
+
+  onKey(event, isInText) {
+    if (event.isComposing || ["Shift", "Control", "Alt", "Meta"].includes(event.key)) return;
+    const key = nameKey(event), isInCommand = event.target === this.command, isFirstKey = this.isUntouched;
+    this.isUntouched = false;
+    if (["Ctrl+s", "Meta+s", "Ctrl+o"].includes(key)) this.save();
+    else if (key === "Escape") this.showCommandLine(true);
+    else if (isInText && isFirstKey && event.key === ":") this.showCommandLine(true, ":");
+    else if (isInCommand && !this.command.value && /^([iao]|Shift\+[iao]|Arrow.*)$/.test(key)) this.focus();
+    else if (isInCommand && this.command.value + event.key === "ZZ") this.save();
+    else if (isInCommand && key === "Enter") this.runCommand(this.command.value.trim());
+    else return;
+    consume(event);
+  }
+
+  runCommand(command) {
+    this.showCommandLine(true);
+    if (/^:(wq?|x)!?$/.test(command)) this.save();
+    else if (command === ":q!" || (command === ":q" && this.text === this.original)) this.cancel();
+    else if (command) this.hint.textContent = command === ":q" ? this.labels.editor_unsaved : this.labels.editor_unknown;
+  }
+
+  save() { this.input.enqueue({ type: "save", text: this.text }, { first: true }); }
+  cancel() { this.input.enqueue({ type: "cancel" }, { first: true }); }
+  focus() { this.field.focus(); }
+
+  showError(error) {
+    const text = stripControls(error).trimEnd();
+    if (this.error.textContent !== text) Object.assign(this.error, { textContent: text, hidden: !text });
+  }
+
+  dispose() {
+    this.field.destroy();
+    this.node.remove();
+  }
+}
+
+/** One view of the widget: the node selector above the screen or the editor. */
+class Pane {
+  constructor(model, el, input) {
+    const labels = model.get("labels");
+    Object.assign(this, { model, el, input, labels, screen: null, editor: null });
+    el.classList.add("hasim-terminal");
+    el.dataset.lmSuppressShortcuts = "true";
+    el.tabIndex = -1;
+    el.setAttribute("role", "group");
+    this.selector = createElement("select", "hasim-terminal-node", {}, { "aria-label": labels.node });
+    this.selector.append(...model.get("nodes").map((node) => new Option(node, node)));
+    this.selector.onchange = () => input.select(this.selector.value);
+    this.hint = createElement("span", "hasim-terminal-hint");
+    const widen = createElement("button", "hasim-terminal-widen", { type: "button", title: labels.widen, textContent: "↔" },
+      { "aria-label": labels.widen, "aria-pressed": "false" });
+    widen.onclick = () => widen.setAttribute("aria-pressed", el.classList.toggle("hasim-terminal-wide"));
+    const header = createElement("div", "hasim-terminal-header");
+    header.append(this.selector, this.hint, widen);
+    this.host = createElement("div", "hasim-terminal-screen");
+    this.body = createElement("div", "hasim-terminal-body");
+    this.body.append(this.host);
+    this.exit = createElement("span", "", { tabIndex: -1 });
+    el.append(header, this.body, this.exit);
+
+    this.host.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
+    this.host.addEventListener("paste", (event) => this.onPaste(event), { capture: true });
+    el.addEventListener("keydown", (event) => this.onPaneKey(event));
+    this.draw = this.draw.bind(this);
+    input.addEventListener("change", this.draw);
+    this.resizeObserver = new ResizeObserver(() => this.onResize());
+    this.resizeObserver.observe(this.host);
+    this.draw();
+  }
+
+  /** Load the components when the pane is first shown, because xterm.js cannot measure hidden text. */
+  async onResize() {
+    if (!this.host.offsetWidth) return;
+    this.loading ??= Promise.all([XtermScreen.create(this.host, this.input), loadShared("@codemirror/view", "@codemirror/commands")]);
+    const [screen, editorModules] = await this.loading;
+    if (this.isDisposed) return screen?.dispose();
+    this.editorModules = editorModules;
+    this.screen ??= screen ?? new PlainScreen(this.host, this.input);
+    this.screen.field.classList.add("hasim-terminal-input");
+    this.screen.field.setAttribute("aria-description", this.labels.keys);
+    this.screen.field.removeAttribute("aria-describedby"); // describes the keys of JupyterLab's own terminal
+    if (this.host.offsetWidth) this.screen.fit();
+    this.draw();
+  }
+
+  draw() {
+    const { el, input, labels, screen } = this, { state } = input;
+    const hint = { editor: state.title, running: labels.running_keys }[state.mode] ?? labels.keys;
+    if (this.hint.title !== hint) Object.assign(this.hint, { textContent: hint, title: hint });
+    if (!input.isBusy && this.selector.value !== state.node) this.selector.value = state.node;
+    el.setAttribute("aria-label", state.label);
+    if (!screen) return;
+    screen.field.setAttribute("aria-label", state.label);
+    this.updateEditor();
+    screen.draw(input.getDisplay());
+    el.dataset.hasimMode = input.sent ? "busy" : state.mode;
+    if (this.model.get("wants_focus") && el.offsetParent) {
+      this.model.set("wants_focus", false);
+      this.model.save_changes();
+      this.focus();
+    }
+  }
+
+  updateEditor() {
+    const { state } = this.input;
+    if (this.editor?.key !== state.key) {
+      const hadFocus = this.body.contains(document.activeElement);
+      if (this.editor && this.editorNode === state.node) drafts.remove(this.editor.key);
+      this.editor?.dispose();
+      this.editor = state.key ? new Editor(this.body, this.input, this.labels, this.editorModules) : null;
+      this.editorNode = state.node;
+      this.host.inert = this.editor !== null;
+      if (hadFocus) this.focus();
+    }
+    this.editor?.showError(state.error);
+  }
+
+  focus() {
+    if (this.editor) this.editor.focus();
+    else this.screen?.field.focus({ preventScroll: true });
+  }
+
+  onKey(event) {
+    if (event.isComposing || event.keyCode === 229) return; // Enter confirms IME input instead of running the line
+    const key = nameKey(event), { input, screen } = this;
+    if (key === "Shift+Tab") return event.stopPropagation(); // xterm.js would trap the focus
+    if (key === "Ctrl+c" && screen.hasSelection()) return;
+    if (key === "Escape") this.el.focus({ preventScroll: true });
+    else if (event.key in PAGE_KEYS) screen.scrollPages(PAGE_KEYS[event.key]);
+    else if (key in SCROLL_KEYS && input.state.mode === "running" && !input.sent) screen.scrollLines(SCROLL_KEYS[key]);
+    else if (key in SHELL_KEYS || (!screen.editsLine && (key in MOVE_KEYS || key in DELETE_KEYS))) {
+      screen.readLine?.();
+      screen.scrollToBottom();
+      input.press(key);
+    } else return;
+    consume(event);
+  }
+
+  /** After Escape, the pane itself has the focus: Tab goes on to the next control, and Enter returns. */
+  onPaneKey(event) {
+    event.stopPropagation();
+    if (event.target !== this.el) return;
+    if (nameKey(event) === "Tab") this.exit.focus({ preventScroll: true });
+    if (event.key === "Enter") {
+      event.preventDefault();
+      this.focus();
+    }
+  }
+
+  onPaste(event) {
+    const text = event.clipboardData.getData("text/plain");
+    if (this.screen.editsLine && !/[\r\n]/.test(text)) return;
+    consume(event);
+    this.screen.readLine?.();
+    this.screen.scrollToBottom();
+    this.input.insert(text);
+  }
+
+  dispose() {
+    this.isDisposed = true;
+    this.resizeObserver.disconnect();
+    this.input.removeEventListener("change", this.draw);
+    this.editor?.dispose();
+    this.screen?.dispose();
+  }
+}
+
+export default () => {
+  let input;
+  return {
+    initialize({ model }) {
+      input = new TerminalInput(model);
+      for (const name of ["text", "state", "reply", "wants_focus"]) model.on(`change:${name}`, () => input.receive());
+    },
+    render({ model, el }) {
+      const pane = new Pane(model, el, input);
+      return () => pane.dispose();
+    },
+  };
+};

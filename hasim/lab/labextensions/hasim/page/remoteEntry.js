@@ -9,6 +9,7 @@
   };
   window._JUPYTERLAB ??= {};
   window._JUPYTERLAB.hasim = {
+    loadShared, // for the terminal widget, which is not loaded as an extension
     init(scope) { sharedScope = scope; },
     async get() {
       const loadSibling = (name) => import(new URL(`${name}${new URL(scriptUrl).search}`, scriptUrl));

@@ -1,0 +1,99 @@
+"""The page object of a terminal pane."""
+
+from dataclasses import dataclass
+from typing import Any
+
+READ_SCREEN = """(pane) => {
+  const host = pane.querySelector('.hasim-terminal-screen'), buffer = host.xterm?.buffer.active;
+  if (!buffer) return host.innerText + (host.querySelector('input[type=text]')?.value ?? '');
+  let text = '';
+  for (let row = 0; row < buffer.length; row++) {
+    const line = buffer.getLine(row);
+    text += (row && !line.isWrapped ? '\\n' : '') + line.translateToString(true);
+  }
+  return text.trimEnd();
+}"""
+"""The text of the screen and its scrollback, with wrapped lines joined."""
+
+
+@dataclass(frozen=True, slots=True)
+class PaneDriver:
+    """The left (0) or right (1) pane of the visible Terminal tab."""
+
+    page: Any
+    index: int = 0
+
+    @property
+    def root(self) -> Any:
+        """The locator of the pane."""
+        return self.page.locator(".hasim-terminal:visible").nth(self.index)
+
+    def focus(self) -> None:
+        """Put the keyboard focus on the input line."""
+        self.root.locator(".hasim-terminal-input").focus()
+
+    def wait_for_mode(self, *modes: str) -> None:
+        """Wait until the kernel has answered and the terminal is in one of the modes."""
+        self.root.and_(self.page.locator(", ".join(f"[data-hasim-mode={mode}]" for mode in modes))).wait_for()
+
+    def run(self, line: str) -> None:
+        """Type a line at the prompt, press Enter and wait for the answer."""
+        self.wait_for_mode("prompt")
+        self.focus()
+        self.page.keyboard.insert_text(line)
+        self.page.keyboard.press("Enter")
+        self.wait_for_mode("prompt", "running", "editor", "closed")
+
+    def paste(self, text: str) -> None:
+        """Paste text into the element that has the focus."""
+        self.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+        self.page.evaluate("(text) => navigator.clipboard.writeText(text)", text)
+        self.page.keyboard.press("ControlOrMeta+v")
+
+    def append_to_file(self, path: str, text: str) -> None:
+        """Add text to a file with vi."""
+        self.run(f"vi {path}")
+        self.wait_for_mode("editor")
+        self.page.keyboard.press("ControlOrMeta+End")
+        self.page.keyboard.type(text)
+        self.type_editor_command(":wq")
+        self.wait_for_mode("prompt")
+
+    def type_editor_command(self, command: str) -> None:
+        """Type a command such as ``:wq`` as in vi."""
+        self.page.keyboard.press("Escape")
+        self.page.keyboard.type(command + "\n")
+
+    def read(self) -> str:
+        """Return the text of the screen."""
+        return str(self.root.evaluate(READ_SCREEN))
+
+    def wait_for_text(self, text: str) -> None:
+        """Wait until the screen contains the text."""
+        self._wait_for("screen.includes(text)", text)
+
+    def wait_for_end(self, text: str) -> None:
+        """Wait until the screen ends with the text, apart from trailing spaces."""
+        self._wait_for("screen.trimEnd().endsWith(text)", text.rstrip())
+
+    def _wait_for(self, condition: str, text: str) -> None:
+        from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
+
+        function = f"([pane, text]) => {{ const screen = ({READ_SCREEN})(pane); return {condition}; }}"
+        try:
+            self.page.wait_for_function(function, arg=[self.root.element_handle(), text])
+        except PlaywrightTimeoutError as error:
+            raise AssertionError(f"{text!r} is not on the screen:\n{self.read()}") from error
+
+
+def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> None:
+    """Edit a file and print it in the open Terminal tab."""
+    pane = PaneDriver(page)
+    pane.append_to_file("/root/note", "first line\n")
+    pane.run("wc -c /root/note")
+    pane.wait_for_text("11 /root/note")
+    pane.run("vi /root/note")
+    pane.root.locator(".cm-editor" if uses_jupyterlab_components else ".hasim-editor textarea").wait_for()
+    assert pane.root.locator(".xterm").count() == uses_jupyterlab_components
+    pane.type_editor_command(":q")
+    pane.wait_for_mode("prompt")
