@@ -8,9 +8,9 @@ from hasim.course import grade_session
 from hasim.export.report import render_report
 from hasim.lab.lesson.exercise import ExercisePanel, exercise, parse_result
 from hasim.lab.model import autosave
-from hasim.lab.panels import terminal
 from hasim.lab.panels.events import iter_event_rows
 from hasim.lab.panels.history import render_history
+from hasim.lab.panels.terminal import TerminalPanel
 from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import cases
 
@@ -38,8 +38,8 @@ def test_board_does_not_reveal_setup(name: str) -> None:
     session = board.session
     for key in ("terminal", "events", "travel"):
         board.view.drawer.open(key)
-    assert [terminal.format_transcript(session, node) for node in session.nodes] == ["", ""]
-    assert [terminal.list_command_history(session, node) for node in session.nodes] == [(), ()]
+    panes = TerminalPanel(board.controller, "en").panes
+    assert [(pane.text, pane.state["history"]) for pane in panes] == [("", []), ("", [])]
     assert list(iter_event_rows(session)) == []
     assert find_last_equivalents(session) == ()
     assert "crm " not in render_history(session, "en", board.controller.notable_events)
