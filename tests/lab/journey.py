@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
@@ -146,7 +148,17 @@ class Journey:
     def save(self) -> str:
         """Save the notebook; what is then in its file."""
         self.page.evaluate("async () => { await window.jupyterapp.commands.execute('docmanager:save') }")
-        return self.path.read_text(encoding="utf-8")
+        return self.read_saved()
+
+    def read_saved(self, *texts: str) -> str:
+        """Wait until the notebook's file contains the texts, and return it. An automatic save may be rewriting it."""
+        for _ in range(600):
+            with suppress(FileNotFoundError, ValueError):
+                saved = self.path.read_text(encoding="utf-8")
+                if json.loads(saved) and all(text in saved for text in texts):
+                    return saved
+            self.page.wait_for_timeout(100)
+        raise AssertionError(f"{self.path} does not contain {texts}")
 
     def photograph(self, name: str) -> None:
         """Keep a picture of the page where HASIM_SCREENSHOTS names a folder."""

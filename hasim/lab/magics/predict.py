@@ -96,6 +96,7 @@ def predict(line: str, cell: str) -> None:
         return
     _pending.append(PredictionPrompt(question, cell))
     display_output(_pending[-1].widget)
+    _pending[-1].display_record(update=False)
     display_output({"text/plain": ""}, display_id=_pending[-1].result_id)
 
 
@@ -163,17 +164,28 @@ class PredictionPrompt:
         self._view, self._controller, self._lang = view, controller, controller.lang
         text = format_question(question, self._lang)
         choices = list_choices(question, controller.session.nodes, self._lang, is_clone=self._is_clone())
-        self.result_id = uuid4().hex
+        self.result_id, self._record_id = uuid4().hex, uuid4().hex
+        self._answer_html = ""
         self.cell_id = get_cell_id()
         """The id of the notebook's cell that asks, "" where that is not known."""
         self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
         self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
         self._verdict.add_class("hasim-predict-verdict")
         self._out = widgets.Output()
+        self._out.observe(lambda _: self.display_record(update=True), "outputs")
         row = widgets.HBox([*self._buttons.values(), self._verdict], layout=widgets.Layout(flex_flow="row wrap"))
         self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, AdvanceCellWidget()])
         self.widget.add_class("hasim-predict")
         self.widget.add_class(UNANSWERED_CLASS)
+
+    def display_record(self, *, update: bool) -> None:
+        """Display a static copy of the widget. It is saved with the notebook and shown once the kernel has ended."""
+        question = escape(format_question(self._question, self._lang))
+        printed = escape("".join(output.get("text", "") for output in self._out.outputs))
+        classes = "hasim-prediction-record" + ("" if self._answer_html else " hasim-prediction-open")
+        body = f"<b>{question}</b>{self._answer_html}" + (f"<pre>{printed}</pre>" if printed else "")
+        html = f'<div class="{classes}" lang="{self._lang}" style="display:none">{body}</div>'
+        display_output({"text/plain": "", "text/html": html}, display_id=self._record_id, update=update)
 
     def _is_clone(self) -> bool:
         """Return whether the resource is part of a clone."""
@@ -206,9 +218,17 @@ class PredictionPrompt:
             _run(self._cell)
         if answer:
             log.reveal(controller.session)
-        update_traits(self._verdict, value=self._render_verdict(prediction.grade(controller.session)))
+        text, edge = self._describe_verdict(prediction.grade(controller.session))
+        style = f'style="border-left:4px solid {edge};padding:4px 10px"'
+        animation = self._view.cluster_widget.view_data.get("animation_id", "")
+        attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
+        update_traits(self._verdict, value=f"<div {attributes} {style}>{escape(text)}</div>")
+        chosen = translate("predict.answer", self._lang, answer=self._buttons[answer].description) if answer else ""
+        self._answer_html = f" {escape(chosen)}<div {style}>{escape(text)}</div>"
+        self.display_record(update=True)
 
-    def _render_verdict(self, result: GradedPrediction) -> str:
+    def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:
+        """Return the text of the verdict and its color."""
         answer = result.prediction.answer
         if not (result.truth and answer):
             key, edge = "predict.passed" if result.truth else "check.no_cluster", OPEN
@@ -219,8 +239,4 @@ class PredictionPrompt:
         else:
             key, edge = "predict.wrong", WRONG
         text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
-        style = f"border-left:4px solid {edge};padding:4px 10px"
-        film = (
-            f'class="hasim-result" data-hasim-animation="{self._view.cluster_widget.view_data.get("animation_id", "")}"'
-        )
-        return f'<div {film} role="status" style="{style}">{escape(text)}</div>'
+        return text, edge

@@ -188,6 +188,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       }
       setResuming(false);
       notebook.activeCellIndex = activeIndex;
+      await notebook.scrollToItem(activeIndex, "smart").catch(() => {}); // rejected if another scroll replaces it
     }
 
     clear() {
@@ -268,5 +269,4 @@ const STYLE = `
 .hasim-disconnected .jupyter-widgets-disconnected::before { display: none !important; }
 .hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
 .hasim-docked .jp-OutputArea .hasim-controls { display: none; }
-.hasim-docked [data-mime-type="application/vnd.jupyter.stdout"] pre { white-space: pre; }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }`;

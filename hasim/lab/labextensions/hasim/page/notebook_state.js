@@ -1,0 +1,103 @@
+// Keeps a notebook that uses hasim across a page reload: saves it after each change and returns to the same place.
+// Also wraps its long lines. JupyterLab's settings for autosave and wrapping would affect the user's other notebooks.
+
+const SAVE_DELAY = 500; // ms after the last change to a cell
+const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
+
+const usesHasim = (model) => [...model.cells].some((cell) => /hasim|^%%(on|write) /.test(cell.sharedModel.getSource()));
+const getScroller = (notebook) => notebook.outerNode ?? notebook.node;
+const getOffset = (notebook, cell) => cell.node.getBoundingClientRect().top - getScroller(notebook).getBoundingClientRect().top;
+
+/** Save soon after a cell changes, unless the user has turned autosave off. */
+function saveOnChange(app, panel, context) {
+  // Overlapping saves would be reported as a conflict with another program, so queue them, including manual ones.
+  const save = context.save.bind(context);
+  let queue = Promise.resolve(), timer;
+  context.save = () => { clearTimeout(timer); queue = queue.then(save, save); return queue; };
+
+  const saveIfEnabled = () => {
+    const toggle = "docmanager:toggle-autosave";
+    if (context.isDisposed || !context.contentsModel?.writable || !usesHasim(context.model)) return;
+    if (!app.commands.hasCommand(toggle) || app.commands.isToggled(toggle)) context.save().catch(() => {}); // Jupyter reports it
+  };
+  const schedule = () => { clearTimeout(timer); timer = setTimeout(saveIfEnabled, SAVE_DELAY); };
+  const watchCells = () => { for (const cell of context.model.cells) cell.contentChanged.connect(schedule); };
+  watchCells();
+  context.model.cells.changed.connect(() => { watchCells(); schedule(); });
+  panel.disposed.connect(() => clearTimeout(timer));
+}
+
+/** Return the active cell, and the first visible cell with its distance from the top of the viewport. */
+function getPlace(notebook) {
+  const first = notebook.widgets.find((cell) => cell.node.offsetHeight && getOffset(notebook, cell) + cell.node.offsetHeight > 0);
+  const active = notebook.activeCell?.model.id;
+  return { active, first: first?.model.id ?? active, offset: first ? getOffset(notebook, first) : 0 };
+}
+
+/** Go to a place, and stay there while outputs and the dock change the layout, until the user or a command takes over. */
+function restorePlace(panel, { active, first, offset }) {
+  const notebook = panel.content, findIndex = (id) => notebook.widgets.findIndex((cell) => cell.model.id === id);
+  const anchor = notebook.widgets[findIndex(first)];
+  if (!anchor) return;
+  if (findIndex(active) >= 0) notebook.activeCellIndex = findIndex(active);
+  const scroller = getScroller(notebook);
+  const align = () => {
+    if (anchor.isDisposed || !notebook.isVisible) return;
+    if (!anchor.node.offsetHeight) return void notebook.scrollToItem(findIndex(first), "start").catch(() => {}); // not rendered yet
+    const distance = getOffset(notebook, anchor) - offset;
+    if (Math.abs(distance) >= 1) scroller.scrollTop += distance;
+  };
+  const observer = new ResizeObserver(align);
+  const release = () => {
+    observer.disconnect();
+    scroller.removeEventListener("scroll", align);
+    for (const type of USER_EVENTS) window.removeEventListener(type, release, true);
+  };
+  for (const element of [scroller, ...notebook.widgets.map((cell) => cell.node)]) observer.observe(element);
+  scroller.addEventListener("scroll", align, { passive: true });
+  for (const type of USER_EVENTS) window.addEventListener(type, release, { capture: true, passive: true });
+  notebook.activeCellChanged.connect(release);
+  panel.disposed.connect(release);
+}
+
+async function connectNotebook(app, panel, context) {
+  await context.ready;
+  const getKey = () => `hasim:place:${context.path}`;
+  const mark = () => panel.toggleClass("hasim-notebook", usesHasim(context.model));
+  mark();
+  context.model.contentChanged.connect(() => panel.hasClass("hasim-notebook") || mark());
+  saveOnChange(app, panel, context);
+  await panel.revealed;
+  const remember = () => {
+    if (panel.hasClass("hasim-notebook")) sessionStorage.setItem(getKey(), JSON.stringify(getPlace(panel.content)));
+  };
+  window.addEventListener("pagehide", remember);
+  panel.disposed.connect(() => window.removeEventListener("pagehide", remember));
+  const place = sessionStorage.getItem(getKey());
+  sessionStorage.removeItem(getKey());
+  if (place) restorePlace(panel, JSON.parse(place));
+}
+
+export default {
+  id: "hasim:notebook-state",
+  autoStart: true,
+  activate(app) {
+    document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE }));
+    app.docRegistry?.addWidgetExtension("Notebook", {
+      createNew: (panel, context) => void connectNotebook(app, panel, context).catch(console.warn),
+    });
+  },
+};
+
+// CodeMirror detects wrapping from the computed style. The record of a prediction stands in for a widget without a kernel.
+const STYLE = `
+.hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
+.hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
+  white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
+.jp-OutputArea:has(.hasim-predict) > :has(.hasim-prediction-record),
+.jp-OutputArea:has(.hasim-prediction-record):not(:has(.hasim-predict)) > :first-child { display: none; }
+.jp-OutputArea:not(:has(.hasim-predict)) .hasim-prediction-record { display: block !important; }
+.jp-RenderedHTMLCommon .hasim-prediction-record pre { margin: 4px 0; }
+.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput > * { display: none; }
+.jp-Cell:has(.hasim-prediction-open):not(:has(.hasim-predict)) + .jp-MarkdownCell .jp-MarkdownOutput::after {
+  content: var(--hasim-run-hint); }`;

@@ -1,0 +1,65 @@
+"""Long lines wrap, and a reload keeps the place, the outputs and the answers without a manual save."""
+
+from typing import Any
+
+import pytest
+
+from scripts import browser
+from tests.lab.journey import BACK, Journey
+
+pytestmark = pytest.mark.browser
+
+LONG = "%%on node1\necho " + "0123456789" * 30 + " | wc -c"
+PREDICT = "%%predict where httpd\n%%on node1\npkill -9 httpd"
+FILLERS = [f"print('line\\n' * 12, {number})" for number in range(6)]
+NOTEBOOK = "window.jupyterapp.shell.currentWidget.content"
+CELL = f"{NOTEBOOK}.widgets.find((cell) => cell.model.id === 'c8').node"
+OFFSET = f"({CELL}.getBoundingClientRect().top - {NOTEBOOK}.outerNode.getBoundingClientRect().top)"
+IS_ACTIVE = f"{NOTEBOOK}.activeCell.model.id === 'c9'"
+WRAPS = f"""() => {{
+  const boxes = [...{NOTEBOOK}.activeCell.node.querySelectorAll('.cm-scroller, .jp-OutputArea-output')];
+  return boxes.length > 1 && boxes.every((box) => box.clientWidth > 0 && box.scrollWidth <= box.clientWidth);
+}}"""
+IS_IN_PLACE = f"Math.abs({OFFSET} + 20) < 3"
+
+
+def reload_and_check_place(page: Any) -> None:
+    """Reload, and wait until the prediction is again 20 px above the top of the notebook."""
+    page.reload()
+    page.wait_for_function(browser.READY)
+    page.wait_for_selector(".hasim-docked")
+    page.wait_for_function(f"{IS_ACTIVE} && {IS_IN_PLACE}")
+
+
+def test_reload_keeps_place_outputs_and_answers(journey: Journey) -> None:
+    page = journey.page
+    page.set_viewport_size({"width": 1440, "height": 900})
+    journey.lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
+    journey.run_cell("c1")
+    page.wait_for_function(WRAPS)
+    journey.photograph("wrapped")
+    journey.run_cell("c8").get_by_role("button", name="node2", exact=True).click()
+    verdict = page.locator(".hasim-predict [role=status]", has_text="✘")
+    verdict.wait_for()
+    record = page.locator(".hasim-prediction-record", has_text="Your answer: node2")
+    journey.read_saved("Your answer: node2", "~]# pkill -9 httpd", "<figure")
+    assert not record.is_visible()
+    page.wait_for_function(IS_ACTIVE)
+    page.dispatch_event(".jp-Notebook", "wheel")  # The notebook stops following the result.
+    page.wait_for_function(f"{IS_IN_PLACE} || void ({NOTEBOOK}.outerNode.scrollTop += {OFFSET} + 20)")
+
+    reload_and_check_place(page)
+    verdict.wait_for()
+    page.locator(".hasim-predict .mod-primary", has_text="node2").wait_for()
+    journey.photograph("reloaded")
+
+    # In JupyterLite, a reload also ends the kernel.
+    page.evaluate("() => window.jupyterapp.shell.currentWidget.sessionContext.shutdown()")
+    reload_and_check_place(page)
+    record.filter(has_text="✘").filter(has_text="pkill -9 httpd").wait_for()
+    journey.photograph("reloaded-without-kernel")
+    page.click(BACK)
+    page.wait_for_selector(BACK, state="detached")
+    page.wait_for_function(browser.READY)
+    page.wait_for_function(f"{IS_ACTIVE} && Math.abs({OFFSET}) < innerHeight")
+    journey.photograph("resumed")
