@@ -16,6 +16,7 @@ from hasim.pacemaker.event_text import describe_record
 from hasim.plotting.rendering import render_plot
 from hasim.session import Session, Step
 from hasim.session.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.session.terminal.shell_input import format_prompt
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
@@ -170,9 +171,7 @@ def _render_figure(kind: str, source: object, caption: str, lang: str) -> _Repor
 def _format_action(action: Action, before: World, lang: str) -> str:
     match action:
         case RunAction(node, line):
-            cwd = before.machines[node].shell.cwd
-            directory = "~" if cwd == "/root" else cwd.rsplit("/", 1)[-1] or "/"
-            return f"[root@{node} {directory}]# {line}"
+            return format_prompt(before, node) + line
         case WriteAction(node, path, _):
             return translate("report.write", lang, path=path, node=node)
         case WaitAction(seconds):

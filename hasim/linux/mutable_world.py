@@ -74,6 +74,11 @@ class MutableWorld:
         """The wall-clock time in epoch seconds."""
         return self.start + self.time / 1000
 
+    @property
+    def event_count(self) -> int:
+        """The number of events that have been scheduled or emitted."""
+        return self._number
+
     def freeze(self, **more: Any) -> World:
         """Return the current state as a `World`. ``more`` holds the extra fields of a subclass."""
         self._wake_changed()

@@ -10,7 +10,10 @@ import json
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from hasim.linux.tty import Reply
 
 FORMAT_VERSION = 1
 AUTOSAVE_KEY = "kept"
@@ -37,10 +40,14 @@ class SessionError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class RunAction:
-    """A command line to run in the login shell of a node."""
+    """A command line to run in the login shell of a node.
+
+    `typed` has the replies that the line reads from its terminal, or is None if it runs without one.
+    """
 
     node: str
     line: str
+    typed: tuple[Reply, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,8 +108,8 @@ class SessionInput:
     def to_json(self) -> dict[str, Any]:
         """Return the JSON object for a session file, without the checksum."""
         match self.action:
-            case RunAction(at, run):
-                fields: dict[str, Any] = {"at": at, "run": run}
+            case RunAction(at, run, typed):
+                fields: dict[str, Any] = {"at": at, "run": run} | ({} if typed is None else {"typed": list(typed)})
             case WriteAction(at, path, text):
                 fields = {"at": at, "write": path, "text": text}
             case WaitAction(seconds):
@@ -133,7 +140,8 @@ def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
 
 def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
     if "run" in data:
-        return {"at", "run"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"))
+        typed = _parse_replies(data["typed"]) if "typed" in data else None
+        return {"at", "run", "typed"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"), typed)
     if "write" in data:
         return {"at", "write", "text"}, WriteAction(
             _parse_node(data, "at", nodes), _parse_text(data, "write"), _parse_text(data, "text")
@@ -184,6 +192,17 @@ def _parse_text(data: dict[str, Any], key: str) -> str:
     if not isinstance(value, str):
         raise SessionError(f'"{key}" needs a text')
     return _repair_surrogates(value)
+
+
+def _parse_replies(value: Any) -> tuple[Reply, ...]:
+    if not isinstance(value, list) or not all(isinstance(reply, str | dict) for reply in value):
+        raise SessionError('"typed" needs a list of lines, and of edits with the keys "original" and "text"')
+    return tuple(
+        _repair_surrogates(reply)
+        if isinstance(reply, str)
+        else {key: _parse_text(reply, key) for key in ("original", "text")}
+        for reply in value
+    )
 
 
 def _repair_surrogates(text: str) -> str:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from hasim.i18n.display import truncate
 from hasim.linux.execution_budget import BudgetExceeded, limit_execution, spend
+from hasim.linux.tty import Tty
 from hasim.pacemaker import MutableCluster, World, apply_fault, settle
 from hasim.pacemaker.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.session.inputs import (
@@ -194,8 +195,8 @@ class _SnapshotWorld(MutableCluster):
 def apply_input(stage: MutableCluster, session_input: SessionInput) -> tuple[CommandResult, bool]:
     """Apply an input in place; return its result and whether the cluster settled in time."""
     match session_input.action:
-        case RunAction(node, line):
-            return run_line(stage, node, line), True
+        case RunAction(node, line, typed):
+            return run_line(stage, node, line, None if typed is None else Tty(typed)), True
         case WriteAction(node, path, text):
             return _save_file(stage, node, path, text), True
         case WaitAction(seconds):

@@ -231,7 +231,8 @@ def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: 
     if isinstance(action, FaultAction):
         yield ActionMarker(time, action.kind)
     elif isinstance(action, RunAction) and has_intervened:
-        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", action.line)]
+        text = " ".join([action.line, *(reply for reply in action.typed or () if isinstance(reply, str))])
+        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", text)]
         # Never label with an argument or an assignment, which could be a password.
         program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
         default = "kill" if has_stopped else program[1] if program else "sh"

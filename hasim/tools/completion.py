@@ -57,11 +57,12 @@ class NodeCompletionSource:
 
     world: World
     node: str
+    draft: Cib | None = None
 
     @property
     def configuration(self) -> Cib | None:
-        """The node's copy of the CIB; None where there is none."""
-        return get_node_cib(self.world, self.node)
+        """The uncommitted CIB, or else the node's copy; None where there is none."""
+        return self.draft or get_node_cib(self.world, self.node)
 
     def iter_programs(self) -> Iterator[str]:
         """Yield the names of the shell's builtins and of the files in its search path."""

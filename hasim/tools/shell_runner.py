@@ -6,6 +6,7 @@ The shell interpreter itself is `hasim.linux.shell`; this module gives it a mach
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -22,11 +23,12 @@ from hasim.linux.reachability import ConnectFailure
 from hasim.linux.services.exec_lines import set_runner
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
 from hasim.linux.shell.interpreter import ShellInterpreter
-from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, collect
+from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, Sink, collect
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 from hasim.linux.time_formats import get_timezone
+from hasim.linux.tty import FollowRequest, TerminalInterrupt, TerminalWait, Tty, WaitingProcess
 from hasim.pacemaker.unsupported import get_agent_path
-from hasim.pacemaker.world import MutableCluster
+from hasim.pacemaker.world import MutableCluster, World
 from hasim.tools.cib_file import CibFile
 from hasim.tools.crmsh.agents import use_extra_agents
 from hasim.tools.live_access import LiveClusterConnection, NodeContext
@@ -90,9 +92,10 @@ class CommandResult:
         return "\n".join(lines if lines and not self.exit else [*lines, f"[exit {self.exit}]"])
 
 
-def run_line(stage: MutableCluster, node: str, line: str) -> CommandResult:
+def run_line(stage: MutableCluster, node: str, line: str, terminal: Tty | None = None) -> CommandResult:
     """Run a command line in the node's login shell until it ends; simulated time passes meanwhile.
 
+    With a terminal, the line also ends when a program waits for more replies than the terminal has.
     ValueError if there is no such node. A node that is off cannot be reached, as by ssh.
     """
     if node not in stage.machines:
@@ -102,16 +105,83 @@ def run_line(stage: MutableCluster, node: str, line: str) -> CommandResult:
     out: list[str] = []
     err: list[str] = []
     state = _restore_state(stage, node, line)
-    streams = CommandStreams(InputStream(), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
+    streams = CommandStreams(InputStream(terminal=terminal), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
+    if terminal is not None:
+        streams.sinks = {number: _tee(sink, terminal.screen) for number, sink in streams.sinks.items()}
+        terminal.outputs = [streams.out]
+        terminal.snapshot = partial(_list_components, stage)
     try:
         with limit_execution(), use_extra_agents(partial(_has_agent, stage, node)):
-            status = run_text(stage, node, line, state, streams)
+            status = run_text(stage, node, line, state, streams, is_login=True)
     except BudgetExceeded:
         err.append("^C\n")
         status = INTERRUPTED
+        if terminal is not None:
+            terminal.screen.append("^C\n")
+    except TerminalInterrupt:
+        status = INTERRUPTED
+    except TerminalWait as wait:
+        assert terminal is not None
+        terminal.wait, status = wait.with_traceback(None), 0
     if stage.machines[node].on:
         _save_state(stage, node, state, status)
     return CommandResult("".join(out), "".join(err), status)
+
+
+def _tee(sink: Sink, pieces: list[str]) -> Sink:
+    def write(text: str) -> None:
+        sink(text)
+        pieces.append(text)
+
+    return write
+
+
+def _list_components(stage: MutableCluster) -> list[object]:
+    """Return the immutable parts of a world, at least one of which is replaced by any change."""
+    parts = (*stage.machines.values(), *stage.stacks.values(), *stage.disks.values())
+    return [stage.time, stage.event_count, stage.network, stage.storage, *parts]
+
+
+class _PreviewCluster(MutableCluster):
+    """A disposable world in which programs start instantly, so that they show the current moment."""
+
+
+def render_live_output(world: World, wait: TerminalWait) -> str:
+    """Return the whole output, up to `world`, of a program that runs until it is interrupted."""
+    assert isinstance(wait.request, FollowRequest)
+    assert wait.process is not None
+    stage, process = _PreviewCluster(world), wait.process
+    screen: list[str] = []
+    pipe: list[str] = []
+    streams = CommandStreams(InputStream(), {1: (pipe if wait.filters else screen).append, 2: screen.append})
+    cluster = LiveClusterConnection(stage, process.node)
+    context = MachineHost(stage, process.node).make_context(streams, "", process.environment, process.state, cluster)
+    try:
+        with limit_execution(), use_extra_agents(partial(_has_agent, stage, process.node)):
+            wait.request.render(context)
+            for count, (host, state, command) in enumerate(wait.filters, 1):
+                assert isinstance(host, MachineHost)
+                stdin, pipe = InputStream("".join(pipe)), []
+                sinks = {1: (pipe if count < len(wait.filters) else screen).append, 2: screen.append}
+                with suppress(ShellExit):
+                    ShellInterpreter(MachineHost(stage, host.node), state.copy()).run_command(
+                        command, CommandStreams(stdin, sinks)
+                    )
+    except (Unsupported, UnsupportedSyntaxError, CibError) as refusal:
+        screen.append(f"{_join_lines(refusal)}\n")
+    except (BudgetExceeded, NestingTooDeep, PowerLostError):
+        screen.append("^C\n")
+    if stage.time == world.time and (
+        stage.event_count != world.number
+        or any(machine.processes is not world.machines[name].processes for name, machine in stage.machines.items())
+    ):
+        screen.append("hasim: a repeated command runs on a copy of the cluster, so its changes have no effect\n")
+    return "".join(screen)
+
+
+def format_connection_lost(host: str) -> str:
+    """Return what ssh prints when the machine goes down."""
+    return f"Connection to {host} closed by remote host.\nConnection to {host} closed.\n"
 
 
 def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
@@ -120,7 +190,9 @@ def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
     return path is not None and stage.machines[node].find_file(path) is not None
 
 
-def run_text(stage: MutableCluster, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
+def run_text(
+    stage: MutableCluster, node: str, text: str, state: ShellState, streams: CommandStreams, *, is_login: bool = False
+) -> int:
     """Run shell text with the given state and streams, on a machine that is on; return the exit status.
 
     If the text uses something that is not modelled, or a configuration that no cluster could use, it ends with a
@@ -130,6 +202,8 @@ def run_text(stage: MutableCluster, node: str, text: str, state: ShellState, str
     try:
         return shell.run_text(text, streams)
     except ShellExit as end:
+        if is_login and streams.stdin.terminal is not None:
+            streams.stdin.terminal.has_exited = True
         return end.status
     except (Unsupported, UnsupportedSyntaxError) as refusal:
         streams.err(f"{_join_lines(refusal)}\n")
@@ -141,7 +215,7 @@ def run_text(stage: MutableCluster, node: str, text: str, state: ShellState, str
         streams.err(f"{_join_lines(fault)}\n")
         return UNUSABLE
     except PowerLostError:
-        streams.err(f"Connection to {node} closed by remote host.\nConnection to {node} closed.\n")
+        streams.err(format_connection_lost(node))
         return CONNECTION_LOST
 
 
@@ -162,7 +236,7 @@ def write_file(stage: MutableCluster, node: str, path: str, text: str) -> None:
         raise ValueError(f"{node} is off: {path} cannot be written")
     path = normalize_path(path, machine.shell.cwd)
     try:
-        stage.machines[node] = machine.with_file(path, text, now=stage.now)
+        MachineFiles(stage, node).change(machine.with_file(path, text, now=stage.now).files)
     except OSError as error:
         raise ValueError(f"{path}: {error.strerror}") from None
 
@@ -263,13 +337,18 @@ class MachineHost:
         spend(_PROGRAM)
         stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
         cluster, file = self._connect(environment, state)
-        context = self._make_context(streams, stdin, environment, state, cluster)
-        name = arguments[0].rpartition("/")[2]
+        context = self.make_context(streams, stdin, environment, state, cluster)
+        name, is_timed = arguments[0].rpartition("/")[2], not isinstance(self.stage, _PreviewCluster)
         if seconds := get_startup_latency(name):
             spend(_CLUSTER_TOOL)
-            context.wait(seconds)
-        status = program(context, arguments[1:])
-        if seconds := get_exit_latency(name):
+            if is_timed:
+                context.wait(seconds)
+        try:
+            status = program(context, arguments[1:])
+        except TerminalWait as wait:
+            wait.process = wait.process or WaitingProcess(self.node, environment, state.copy())
+            raise
+        if is_timed and (seconds := get_exit_latency(name)):
             context.wait(seconds)
         context.check_power()
         if file and isinstance(cluster, CibFile) and cluster.changed:
@@ -304,7 +383,7 @@ class MachineHost:
             return LiveClusterConnection(self.stage, self.node), ""
         return CibFile(self.tree.read(path)), path
 
-    def _make_context(
+    def make_context(
         self,
         streams: CommandStreams,
         stdin: str,
@@ -312,6 +391,7 @@ class MachineHost:
         state: ShellState,
         cluster: ClusterConnection,
     ) -> NodeContext:
+        """Return the context for a program on this machine."""
         stage = self.stage
         disk = MachineFiles(stage, self.node)
 
@@ -322,9 +402,8 @@ class MachineHost:
 
         def execute(words: Sequence[str], text: str) -> int:
             inner = ShellInterpreter(self, state.copy())
-            return inner.run_external(
-                list(words), CommandStreams(InputStream(text), streams.sinks), dict(context.environment)
-            )
+            stream = InputStream(text, terminal=None if text else context.terminal)
+            return inner.run_external(list(words), CommandStreams(stream, streams.sinks), dict(context.environment))
 
         context = NodeContext(
             out=streams.out,
@@ -339,6 +418,7 @@ class MachineHost:
             environment=dict(environment),
             cwd=state.cwd,
             timezone=get_timezone(stage.timezone),
+            terminal=streams.stdin.terminal,
             stage=stage,
             disk=disk,
             shell=state,

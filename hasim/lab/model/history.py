@@ -4,13 +4,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from hasim.i18n import format_list, translate
-from hasim.lab.model.user_actions import format_prompt
 from hasim.linux.drbd import SplitBrainRecord
 from hasim.pacemaker import World, records
 from hasim.pacemaker.cluster_status import find_running
 from hasim.pacemaker.event_text import describe_record
 from hasim.session import Session, Step
 from hasim.session.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.session.terminal.shell_input import format_prompt
 
 NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
     "failure": (records.MonitorFailureRecord, records.NodeLossRecord, records.BanRecord),

@@ -6,6 +6,7 @@ from typing import Any
 
 from hasim.i18n import translate
 from hasim.pacemaker import World
+from hasim.session.terminal.shell_input import format_prompt
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,12 +26,6 @@ class UserAction:
         if self.note:
             return self.note
         return format_prompt(world, self.data["at"]) + str(self.data["run"])
-
-
-def format_prompt(world: World, node: str) -> str:
-    """Return the prompt of a node's login shell."""
-    cwd = world.machines[node].shell.cwd
-    return f"[root@{node} {'~' if cwd == '/root' else cwd.rsplit('/', 1)[-1] or '/'}]# "
 
 
 def create_run_action(node: str, line: str) -> UserAction:

@@ -7,6 +7,7 @@ from decimal import Decimal, InvalidOperation
 
 from hasim.cib import Unsupported
 from hasim.linux.execution_budget import measure_format, spend
+from hasim.linux.programs.editing import edit_file
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.printf import unescape
 from hasim.linux.programs.program_base import (
@@ -19,6 +20,7 @@ from hasim.linux.programs.program_base import (
 )
 from hasim.linux.programs.registry import lookup
 from hasim.linux.shell.state import CommandStreams, InputStream
+from hasim.linux.tty import TERMINAL_HINT
 
 
 @command("echo")
@@ -106,13 +108,19 @@ def sudo(context: MachineContext, arguments: list[str]) -> int:
 
 @command("passwd")
 def passwd(context: MachineContext, arguments: list[str]) -> int:
-    """passwd [--stdin] [USER]: accepts any password, since nothing here asks for one."""
+    """passwd [--stdin] [USER]: accepts any password, since nothing here checks one."""
     parsed = getopt("passwd", arguments, "", idle="stdin", refused="l u d S e lock unlock delete status expire")
     user = parsed.operands[0] if parsed.operands else "root"
     passwords = context.tree.read("/etc/passwd") if context.tree.is_file("/etc/passwd") else ""
     if not any(line.startswith(f"{user}:") for line in passwords.splitlines()):
         return context.fail(f"passwd: Unknown user name '{user}'.")
-    context.out(f"Changing password for user {user}.\npasswd: all authentication tokens updated successfully.\n")
+    context.out(f"Changing password for user {user}.\n")
+    if context.terminal and "stdin" not in parsed:
+        password = context.ask("New password: ", echo=False)
+        if password is None or password != context.ask("Retype new password: ", echo=False):
+            context.err("" if password is None else "Sorry, passwords do not match.\n")
+            return context.fail("passwd: Authentication token manipulation error")
+    context.out("passwd: all authentication tokens updated successfully.\n")
     return 0
 
 
@@ -136,6 +144,7 @@ def service(context: MachineContext, arguments: list[str]) -> int:
     return context.execute(["systemctl", verb, f"{name}.service"], "")
 
 
+_WATCH_WIDTH = 72
 _UNITS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
@@ -158,6 +167,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
     if limit is None:
         raise CommandUsageError(f"timeout: invalid time interval '{parsed.operands[0]}'", 125)
     begin = context.stage.time
+    context.terminal = None  # A live program would never end.
     status = context.execute(parsed.operands[1:], context.stdin)
     if limit and context.stage.time - begin > limit * 1000:
         raise Unsupported(f"timeout ending a command, which took more than {parsed.operands[0]} and is done")
@@ -166,9 +176,24 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
 
 @command("watch")
 def watch(context: MachineContext, arguments: list[str]) -> int:
-    """watch [-n SECONDS] COMMAND...: runs the command once."""
-    parsed = getopt("watch", arguments, "", idle="n= interval= d differences", permute=False)
-    return context.execute(["bash", "-c", " ".join(parsed.operands)], "")
+    """watch [-n SECONDS] [-t] COMMAND...: runs the command once; a terminal repeats it on copies of the world."""
+    parsed = getopt("watch", arguments, "n:t", ("interval=", "no-title"), idle="d differences", permute=False)
+    given, text = parsed.get("n") or parsed.get("interval", "2"), " ".join(parsed.operands)
+    interval = _parse_seconds(given)
+    if interval is None:
+        raise CommandUsageError(f"watch: failed to parse argument: '{given}'")
+    if not text:
+        raise CommandUsageError("\nUsage:\n watch [options] command")
+
+    def render(later: MachineContext) -> None:
+        if not parsed.has("t", "no-title"):
+            host = "" if later.dialect.has_centos_7_programs else f"{later.node}: "
+            title, time = f"Every {interval:.1f}s: {text}  ", host + later.format_ctime(later.now)
+            later.out(f"{title}{time.rjust(_WATCH_WIDTH - len(title))}\n\n")
+        later.execute(["bash", "-c", text], "")
+
+    context.follow(render, full_screen=True)
+    return context.execute(["bash", "-c", text], "")
 
 
 def _split_items(text: str) -> tuple[list[str], str]:
@@ -233,29 +258,31 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
         name for letter, name in (("e", "errexit"), ("x", "xtrace"), ("u", "nounset")) if letter in parsed
     }
     stdin = context.stdin if "c" in parsed or (parsed.operands and "s" not in parsed) else ""
-    return context.run_text(
-        context.node, text, state, CommandStreams(InputStream(stdin), {1: context.out, 2: context.err})
-    )
+    streams = CommandStreams(InputStream(stdin, terminal=context.terminal), {1: context.out, 2: context.err})
+    return context.run_text(context.node, text, state, streams)
 
 
 @command("clear")
 def clear(context: MachineContext, arguments: list[str]) -> int:
-    """clear: does nothing, since there is no terminal."""
+    """clear: clears the terminal, if there is one."""
+    if context.terminal:
+        context.terminal.clear()
     return 0
 
 
 @command("vi", "vim", "nano")
 def editor(context: MachineContext, arguments: list[str]) -> int:
-    """vi, vim or nano: prints how to write a file without an editor."""
-    name = next(
-        (context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))), "/FILE"
-    )
-    return context.fail(
-        "There is no full-screen editor here. In a notebook a cell that begins with "
-        f"%%write {context.node} {name} saves the rest of the cell as that file."
-        " For a small change: sed -i, echo TEXT >> FILE or cat > FILE <<EOF.",
-        3,
-    )
+    """vi, vim or nano [FILE...]: opens the terminal's editor on each file."""
+    paths = [context.resolve_path(argument) for argument in arguments if not argument.startswith(("-", "+"))]
+    if context.terminal is None:
+        return context.fail(
+            f"An editor needs a terminal. {TERMINAL_HINT} A cell that begins with "
+            f"%%write {context.node} {paths[0] if paths else '/FILE'} saves the rest of the cell as that file.",
+            3,
+        )
+    for path in paths or [""]:
+        edit_file(context, context.terminal, path)
+    return 0
 
 
 @command("man")

@@ -11,11 +11,12 @@ import posixpath
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, tzinfo
-from typing import Protocol
+from typing import Protocol, Self
 
 from hasim.cib import Dialect
 from hasim.cib.cluster_connection import ClusterConnection
 from hasim.linux.fast_replace import replace
+from hasim.linux.tty import FollowRequest, TerminalWait, Tty
 
 _DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
@@ -84,6 +85,8 @@ class ProgramContext:
     cwd: str = "/root"
     timezone: tzinfo = UTC
     user: str = "root"
+    terminal: Tty | None = None
+    """The terminal, if standard input is connected to one."""
 
     @property
     def now(self) -> float:
@@ -93,6 +96,19 @@ class ProgramContext:
     def wait(self, seconds: float) -> None:
         """Let simulated time pass, with everything that happens in it."""
         self.pause(seconds)
+
+    def ask(self, prompt: str, *, echo: bool = True) -> str | None:
+        """Read a line from the terminal; return None after Ctrl-D or if there is no terminal."""
+        return self.terminal.read_line(prompt, echo=echo) if self.terminal else None
+
+    def read_stdin(self) -> str:
+        """Return all of standard input, which on a terminal ends with Ctrl-D."""
+        return self.stdin + "".join(f"{line}\n" for line in iter(lambda: self.ask(""), None))
+
+    def follow(self, render: Callable[[Self], object], *, full_screen: bool = False) -> None:
+        """Keep showing the output of `render` until Ctrl-C; return at once if the output does not reach a terminal."""
+        if self.terminal and self.out in self.terminal.outputs[: 1 if full_screen else None]:
+            raise TerminalWait(FollowRequest(render, full_screen))
 
     def resolve_path(self, name: str) -> str:
         """A file name as typed, as an absolute path."""
@@ -117,4 +133,4 @@ class ProgramContext:
         """A copy of this context that collects its output: (context, pieces of stdout, pieces of stderr)."""
         out: list[str] = []
         err: list[str] = []
-        return replace(self, out=out.append, err=err.append), out, err
+        return replace(self, out=out.append, err=err.append, terminal=None), out, err

@@ -145,7 +145,7 @@ def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> 
     texts, status = [], 0
     for operand in operands or ["-"]:
         try:
-            texts.append((operand, context.stdin if operand == "-" else read(context, operand)))
+            texts.append((operand, context.read_stdin() if operand == "-" else read(context, operand)))
             spend(len(texts[-1][1]) // _CHARACTERS)
         except OSError as error:
             form = _UNREADABLE.get((name, context.tree.is_dir(resolve_operand(context, operand))), "{0}: {1}")

@@ -215,9 +215,15 @@ def _unalias(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
 
 @builtin("read")
 def _read(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    names = [argument for argument in arguments[1:] if not argument.startswith("-")] or ["REPLY"]
-    line = streams.stdin.read_line()
-    raw = any(argument.startswith("-") and "r" in argument for argument in arguments[1:])
+    names, letters, prompt, words = [], "", "", iter(arguments[1:])
+    for word in words:
+        if not word.startswith("-"):
+            names.append(word)
+            continue
+        letters += word
+        prompt = next(words, "") if word.endswith("p") else prompt
+    names, raw, terminal = names or ["REPLY"], "r" in letters, streams.stdin.terminal
+    line = terminal.read_line(prompt, echo="s" not in letters) if terminal else streams.stdin.read_line()
     text = line or "" if raw else re.sub(r"\\(.)", r"\1", line or "")
     fields = _split_fields(text, shell.state.variables.get("IFS", " \t\n"), len(names))
     for index, name in enumerate(names):

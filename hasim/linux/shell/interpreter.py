@@ -26,6 +26,7 @@ from hasim.linux.shell.state import (
     collect,
 )
 from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+from hasim.linux.tty import TerminalWait
 
 _COMMAND = 40
 """The steps of the budget that every command costs."""
@@ -134,7 +135,13 @@ class ShellInterpreter:
                 sinks[1] = collect(pieces)
                 if tree.errors[index]:
                     sinks[2] = sinks[1]
-            status = self.run_subshell(_runner(command), CommandStreams(stdin, sinks))
+                if stdin.terminal is not None and streams.out in stdin.terminal.outputs:
+                    stdin.terminal.outputs.append(sinks[1])
+            try:
+                status = self.run_subshell(_runner(command), CommandStreams(stdin, sinks))
+            except TerminalWait as wait:
+                wait.filters += [(self.host, self.state, later) for later in tree.commands[index + 1 :]]
+                raise
             failed = status or failed
             stdin = InputStream("".join(pieces))
         return failed if "pipefail" in self.state.options else status

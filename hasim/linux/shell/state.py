@@ -10,6 +10,7 @@ from typing import Protocol
 from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.shell.syntax_tree import Command
+from hasim.linux.tty import Tty
 
 NAME = "-bash"
 """The name of a login shell in its messages."""
@@ -21,6 +22,8 @@ class InputStream:
 
     text: str = ""
     place: int = 0
+    terminal: Tty | None = None
+    """The terminal, if the stream is connected to one."""
 
     def peek(self) -> str:
         """Return the rest of the text, without reading it."""

@@ -6,10 +6,17 @@ from itertools import takewhile
 
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
+from hasim.linux.tty import ReplCheckpoint
 from hasim.pacemaker import World
 
 HEREDOC = re.compile(r"(?<!<)<<-?\s*(['\"]?)(\w+)\1")
 INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpected end of file")
+
+
+def format_prompt(world: World, node: str) -> str:
+    """Return the prompt of a node's login shell."""
+    cwd = world.machines[node].shell.cwd
+    return f"[root@{node} {'~' if cwd == '/root' else cwd.rsplit('/', 1)[-1] or '/'}]# "
 
 
 def split_commands(text: str) -> list[str]:
@@ -49,12 +56,16 @@ class LineCompletion:
     candidates: tuple[str, ...] = ()
 
 
-def complete_line(world: World, node: str, line: str, cursor: int) -> LineCompletion:
-    """Complete the word that ends at the cursor."""
+def complete_line(
+    world: World, node: str, line: str, cursor: int, checkpoint: ReplCheckpoint | None = None
+) -> LineCompletion:
+    """Complete the word that ends at the cursor, at the shell's prompt or that of a program."""
     from hasim.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
 
     before, after = line[:cursor], line[cursor:]
-    start, offered = complete(line, cursor, NodeCompletionSource(world, node))
+    program, draft = (checkpoint.prefix, checkpoint.cib) if checkpoint else ("", None)
+    start, offered = complete(program + line, len(program) + cursor, NodeCompletionSource(world, node, draft))
+    start -= len(program)
     texts = [candidate.text for candidate in offered]
     if not texts:
         return LineCompletion(line, cursor)

@@ -20,6 +20,8 @@ class CrmMessageWriter:
     def __init__(self, context: ProgramContext) -> None:
         self.context = context
         self.coloured = not context.dialect.has_crmsh_2 and not context.cluster.live
+        self.recent: list[str] = []
+        """The messages since this list was last cleared."""
 
     def out(self, text: str) -> None:
         """Write a line to standard output."""
@@ -55,6 +57,7 @@ class CrmMessageWriter:
         aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out
         write(f"{level}: {place}{message.text}\n")
+        self.recent.append(f"{message.level}: {place}{message.text}")
 
 
 _WIDTH = 80

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import ProgramContext
+from hasim.linux.tty import TERMINAL_HINT, TerminalWait
 from hasim.tools.crm.command_tree import CommandLevel
+from hasim.tools.crm.interactive import run_interactively
 from hasim.tools.crm.levels import cib
 from hasim.tools.crm.shell import CrmShell, QuitShell
 from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
@@ -16,7 +18,7 @@ OPTIONS = [
     Option("cib", "c", "cib", OptionArity.VALUE, "begin with a shadow configuration"),
     Option("display", "D", "display", OptionArity.VALUE, "how to mark output: plain, color"),
     Option("force", "F", "force", help="do what else would be asked about"),
-    Option("no", "n", "no", help="answer no to every question, which is done without --force anyway", idle=True),
+    Option("no", "n", "no", help="answer no to every question"),
     Option("wait", "w", "wait", help="wait after each line until the cluster is idle"),
     Option("opt", "o", "opt", OptionArity.VALUE, "set a preference: SECTION.NAME=VALUE"),
     Option("help", "h", "help", help="show this help"),
@@ -46,6 +48,7 @@ def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> in
     shell = CrmShell(context, root)
     shell.preferences.force = "force" in parsed
     shell.preferences.wait = "wait" in parsed
+    shell.answers_no = "no" in parsed
     inherited = context.environment.get("CIB_shadow", "")
     if inherited in list_shadow_names(context):
         shell.use_shadow(inherited)
@@ -61,6 +64,9 @@ def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> in
         return _run(shell, words, parsed.get("file"))
     except QuitShell as quit_:
         return 0 if quit_.succeeded else 1
+    except TerminalWait:
+        shell.shadow_is_temporary = False  # The next run continues with this shadow.
+        raise
     finally:
         if shell.shadow_is_temporary:
             cib.leave(shell)
@@ -111,7 +117,11 @@ def _run(shell: CrmShell, words: list[str], file: str) -> int:
             return 1
         if len(shell.stack) == 1:
             return 0
-    text = shell.context.stdin
+    text, terminal = shell.context.stdin, shell.context.terminal
+    if not file and not text and shell.live.live:
+        if terminal is not None:
+            return run_interactively(shell, terminal)
+        shell.context.err(f"hasim: crm has no commands to read. {TERMINAL_HINT}\n")
     if file and file != "-":
         try:
             text = shell.context.files.read(shell.context.resolve_path(file))

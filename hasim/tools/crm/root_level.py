@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.configure import assist, cib_commands, edit_commands
+from hasim.tools.crm.configure import assist, cib_commands, edit_commands, editor
 from hasim.tools.crm.configure import level as configure
 from hasim.tools.crm.history import level as history
 from hasim.tools.crm.history import transitions as history_transitions
@@ -116,6 +116,7 @@ __all__ = [
     "ROOT",
     "cib_commands",
     "edit_commands",
+    "editor",
     "history_transitions",
     "list_levels",
     "trace",

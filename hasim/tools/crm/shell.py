@@ -57,6 +57,9 @@ class CrmShell:
         """The `HistoryState`, or None before the ``history`` level is used."""
         self.console = CrmMessageWriter(context)
         self.preferences = Preferences()
+        self.is_interactive = False
+        """Whether lines are read from a terminal."""
+        self.answers_no = False
         self.stack = [root]
         self._mark = 1
         self.command_name = ""
@@ -68,6 +71,11 @@ class CrmShell:
     def level(self) -> CommandLevel:
         """The current level."""
         return self.stack[-1]
+
+    @property
+    def is_in_transit(self) -> bool:
+        """Whether the current level was entered only for the current line."""
+        return len(self.stack) > self._mark
 
     @property
     def qualified_name(self) -> str:
@@ -187,10 +195,15 @@ class CrmShell:
         return above.id if above is not None and above.element.tag in ("clone", "master") else None
 
     def confirm(self, question: str) -> bool:
-        """Return the answer to a question: yes with --force, else no, since there is no terminal to ask at."""
+        """Return the answer to a question: yes with --force, else the user's, and no without a terminal."""
         if self.preferences.force:
             self.console.info(f"{question} [YES]")
-        return self.preferences.force
+            return True
+        prompt = f"{question[:-1]} (y/n)? " if question.endswith("?") else f"{question} "
+        while not self.answers_no and (answer := self.context.ask(prompt)) is not None:
+            if answer[:1].lower() in ("y", "n"):
+                return answer[:1].lower() == "y"
+        return False
 
     def run(self, line: str) -> bool:
         """Run one line. False if it failed; the error has been printed."""
@@ -212,6 +225,7 @@ class CrmShell:
             succeeded = False
         if command is not None or not succeeded:
             succeeded = self._return_to(self._mark) and succeeded
+        self.stay()
         if succeeded and command is not None and command.waits and self.preferences.wait:
             return self.wait_for_idle()
         return succeeded

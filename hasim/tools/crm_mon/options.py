@@ -46,7 +46,7 @@ _DEFAULT: tuple[Section, ...] = (
 """The sections that are shown without any option."""
 
 _OPTIONS = (
-    Option("once", "1", "one-shot", help="show one screen and end", idle=True),
+    Option("once", "1", "one-shot", help="show one screen and end"),
     Option("attributes", "A", "show-node-attributes", help="show node attributes"),
     Option("failcounts", "f", "failcounts", help="show fail counts by node"),
     Option("inactive", "r", "inactive", help="show also resources that run nowhere"),

@@ -19,7 +19,7 @@ from hasim.tools.crm_mon.xml_output import build_sections
 from hasim.tools.html_tree import make_element
 from hasim.tools.low_level.fencing_history import get_fencing_history
 from hasim.tools.options import UsageError
-from hasim.tools.shadow_cib import run_in_shadow
+from hasim.tools.shadow_cib import get_active_shadow, run_in_shadow
 from hasim.tools.status_format.counts import count_resources
 from hasim.tools.version import build_version_element, format_version, get_pacemaker_version
 from hasim.tools.working_set import add_constraints, unpack_working_set
@@ -31,7 +31,7 @@ _EXIT_NOT_CONNECTED = 102
 
 @program("crm_mon")
 def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
-    """Run crm_mon. Even without -1 it prints its output only once; who wants it refreshed calls it again."""
+    """Run crm_mon. Without -1 it keeps its display up to date on a terminal, and prints it once elsewhere."""
     try:
         screen = parse_arguments(arguments, context.dialect)
     except UsageError as error:
@@ -43,6 +43,9 @@ def crm_mon(context: ProgramContext, arguments: list[str]) -> int:
     if "version" in screen.parsed:
         context.out(_show_version(screen, context.dialect, arguments))
         return 0
+    is_one_shot = any(name in screen.parsed for name in ("once", "simple", "output-as")) or screen.form != "text"
+    if not is_one_shot and screen.target == "-" and context.cluster.live and not get_active_shadow(context):
+        context.follow(lambda later: _show_live(later, screen, arguments), full_screen=True)
     return run_in_shadow(_redirect_output(context, screen), lambda inner: _show(inner, screen, arguments))
 
 
@@ -63,7 +66,16 @@ def _redirect_output(context: ProgramContext, screen: MonitorOptions) -> Program
     return replace(context, out=lambda text: context.files.append(path, text))
 
 
-def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str]) -> int:
+def _show_live(context: ProgramContext, screen: MonitorOptions, arguments: list[str]) -> None:
+    try:
+        context.cluster.query()
+    except NotConnectedError:
+        context.out("Waiting until cluster is available on this node ...\n")
+    else:
+        _show(context, screen, arguments, is_live=True)
+
+
+def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str], *, is_live: bool = False) -> int:
     if "web-cgi" in screen.parsed and not context.cluster.live:
         text = "crm_mon: CGI mode used with CIB file"
         context.out(wrap_page(screen, [make_element("ul", make_element("li", text))], context.dialect))
@@ -75,7 +87,7 @@ def _show(context: ProgramContext, screen: MonitorOptions, arguments: list[str])
     checked = (
         context.format_iso_date(launcher.checked) if launcher is not None and context.dialect.dates_launcher else ""
     )
-    if launcher is not None and checked and screen.form not in ("html", "xml"):
+    if launcher is not None and checked and not is_live and screen.form not in ("html", "xml"):
         context.out(format_pacemakerd_status(launcher.state, checked) + "\n")
     try:
         cib = context.cluster.query()

@@ -143,6 +143,24 @@ class Invocation:
         self.error_unless_forced(text)
         self.exit_if_failed()
 
+    def confirm(self, danger: str) -> None:
+        """End the run unless `--force` is given or the user agrees on the terminal."""
+        if self.force:
+            return
+        if self.context.terminal is None:
+            raise PcsError(danger + FORCE)
+        self.out(f"WARNING: {danger}")
+        if self.context.ask("Type 'yes' or 'y' to proceed, anything else to cancel: ") not in ("yes", "y"):
+            self.out("Canceled")
+            raise PcsExit(0)
+
+    def ask_credentials(self) -> None:
+        """Ask on the terminal for the user name and password, unless they are given as options."""
+        if "-u" not in self.options:
+            self.context.ask("Username: ")
+        if "-p" not in self.options:
+            self.context.ask("Password: ", echo=False)
+
     def raise_if_failed(self) -> None:
         """Abort if an error was reported, with pcs's closing message."""
         if self.failed:

@@ -322,6 +322,15 @@ def vgextend(context: MachineContext, arguments: list[str]) -> None:
     _print_message(context, f'Volume group "{group.name}" successfully extended')
 
 
+def _confirm(context: MachineContext, question: str) -> bool:
+    """Ask a question; without a terminal the answer is no."""
+    while (answer := context.ask(f"{question} [y/n]: ")) is not None:
+        if answer.strip().lower() in ("y", "yes", "n", "no"):
+            return answer.strip().lower().startswith("y")
+    context.err(f"{question} [y/n]: [n]\n")
+    return False
+
+
 @_register_command("vgremove")
 def vgremove(context: MachineContext, arguments: list[str]) -> None:
     """vgremove [-f] NAME...: remove groups; those with volumes only with -f or -y."""
@@ -332,8 +341,8 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
             question = (
                 f'Do you really want to remove volume group "{name}" containing {len(group.volumes)} logical volumes?'
             )
-            context.err(f"{question} [y/n]: [n]\n")
-            raise LvmError(f'Volume group "{name}" not removed')
+            if not _confirm(context, question):
+                raise LvmError(f'Volume group "{name}" not removed')
         for volume in group.volumes:
             _remove_volume(context, get_group(context.stage, context.node, name), volume)
         context.stage.storage = context.stage.storage.without_group(group)
@@ -429,8 +438,9 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
         group, volume = _parse_volume_name(context, operand)
         for name in [volume] if volume else list(group.volumes):
             if is_active(context.machine, group, name) and not parsed.has("f", "force", "y", "yes"):
-                context.err(f"Do you really want to remove active logical volume {group.name}/{name}? [y/n]: [n]\n")
-                raise LvmError(f"Logical volume {group.name}/{name} not removed.")
+                question = f"Do you really want to remove active logical volume {group.name}/{name}?"
+                if not _confirm(context, question):
+                    raise LvmError(f"Logical volume {group.name}/{name} not removed.")
             _remove_volume(context, get_group(context.stage, context.node, group.name), name)
 
 

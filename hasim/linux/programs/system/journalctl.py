@@ -19,15 +19,20 @@ _REFUSED = "k dmesg g= grep= o= output= p= priority= t= identifier="
 def journalctl(context: MachineContext, arguments: list[str]) -> int:
     """journalctl [-u UNIT] [-n LINES] [-r] [-f] [-b] [-S TIME] [-U TIME]"""
     parsed = getopt("journalctl", arguments, "u:n:frbqS:U:", _LONG, idle=_IDLE, refused=_REFUSED)
-    lines = _filter_by_time(context, parsed, split_lines(str(context.machine.journal)))
-    names = [normalize_unit_name(name) for name in (*parsed.get_all("u"), *parsed.get_all("unit"))]
-    if names:
-        unit_files = [systemd.get_unit_file(context.machine, name) for name in names]
-        unit_lines = {line for unit in unit_files if unit for line in filter_unit_lines(context, unit)}
-        lines = [line for line in lines if line in unit_lines]
+    journal = split_lines(str(context.machine.journal))
+    lines = _filter_by_unit(context, parsed, _filter_by_time(context, parsed, journal))
     count = parsed.get("n") or parsed.get("lines") or ("10" if parsed.has("f", "follow") else "")
     if count.isdigit():
         lines = lines[len(lines) - min(int(count), len(lines)) :]
+
+    def render(later: MachineContext) -> None:
+        if later.dialect.has_systemd_219 and not parsed.has("q", "quiet"):
+            later.out(f"-- Logs begin at {format_systemd_time(later.stage.start, later.stage.timezone)}. --\n")
+        added = _filter_by_unit(later, parsed, split_lines(str(later.machine.journal))[len(journal) :])
+        later.out("".join(f"{line}\n" for line in (*lines, *added)))
+
+    if parsed.has("f", "follow"):
+        context.follow(render)
     if context.dialect.has_systemd_219 and not parsed.has("q", "quiet"):
         start, end = (format_systemd_time(t, context.stage.timezone) for t in (context.stage.start, context.now))
         context.out(f"-- Logs begin at {start}, end at {end}. --\n")
@@ -36,6 +41,16 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
     for line in reversed(lines) if parsed.has("r", "reverse") else lines:
         context.out(line + "\n")
     return 0
+
+
+def _filter_by_unit(context: MachineContext, parsed: ParsedOptions, lines: list[str]) -> list[str]:
+    """Filter lines by --unit."""
+    names = [normalize_unit_name(name) for name in (*parsed.get_all("u"), *parsed.get_all("unit"))]
+    if not names:
+        return lines
+    unit_files = [systemd.get_unit_file(context.machine, name) for name in names]
+    unit_lines = {line for unit in unit_files if unit for line in filter_unit_lines(context, unit)}
+    return [line for line in lines if line in unit_lines]
 
 
 def _filter_by_time(context: MachineContext, parsed: ParsedOptions, lines: list[str]) -> list[str]:

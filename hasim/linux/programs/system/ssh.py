@@ -8,14 +8,15 @@ from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.reachability import SSH, ConnectFailure, connect_ssh, resolve
 from hasim.linux.shell.state import CommandStreams, InputStream
+from hasim.linux.tty import TERMINAL_HINT, LoginRequest, TerminalWait
 
 _SSH_IDLE = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o="
 _SSH_REFUSED = "b= D= f G g J= L= M N O= p= Q= R= s V W= w="
 _NO_ROUTE_SECONDS = 3.0
 
 
-def _connect(context: MachineContext, host: str) -> str:
-    """Resolve ``[user@]host`` to a machine, raising CommandUsageError with ssh's message if it is unreachable."""
+def _connect(context: MachineContext, host: str) -> LoginRequest:
+    """Connect to ``[user@]host``, raising CommandUsageError with ssh's message if it is unreachable."""
     host = host.rpartition("@")[2]
     address = resolve(context.stage, context.node, host)
     if address is None:
@@ -25,23 +26,26 @@ def _connect(context: MachineContext, host: str) -> str:
         if target is ConnectFailure.NO_ROUTE:
             context.wait(_NO_ROUTE_SECONDS)
         raise CommandUsageError(f"ssh: connect to host {host} port {SSH}: {target}", 255)
-    return target
+    return LoginRequest(target, host, address)
 
 
 @command("ssh")
 def ssh(context: MachineContext, arguments: list[str]) -> int:
-    """ssh [OPTION...] [USER@]HOST COMMAND...: runs the command in a new shell on that machine."""
+    """ssh [OPTION...] [USER@]HOST [COMMAND...]: runs the command in a new shell on that machine, or logs in."""
     parsed = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
     if not parsed.operands:
         raise CommandUsageError("usage: ssh [user@]host [command]", 255)
     host, *words = parsed.operands
-    target = _connect(context, host)
+    login = _connect(context, host)
+    if context.terminal and not words:
+        raise TerminalWait(login)
+    target = login.node
     text = " ".join(words) if words else context.stdin
     if not text.strip():
-        return context.fail(f"ssh: a session on {target} is typed at {target} itself; give ssh a command to run", 3)
+        return context.fail(f"ssh: give a command to run on {target}. {TERMINAL_HINT}", 3)
     state = context.fresh_state(target)
     state.name, state.aliases = "bash", {}
-    stdin = InputStream(context.stdin if words else "")
+    stdin = InputStream(context.stdin if words else "", terminal=context.terminal)
     return context.run_text(target, text, state, CommandStreams(stdin, {1: context.out, 2: context.err}))
 
 
@@ -73,7 +77,7 @@ def _resolve_location(context: MachineContext, operand: str) -> tuple[str, str]:
     host, colon, path = operand.partition(":")
     if not colon or "/" in host:
         return context.node, normalize_path(operand, context.cwd)
-    return _connect(context, host), normalize_path(path or ".", "/root")
+    return _connect(context, host).node, normalize_path(path or ".", "/root")
 
 
 def _copy(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
 
+from hasim.cib import Unsupported
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.manager import InstallTransaction, MissingDependencyError, RpmPackage
@@ -153,8 +154,15 @@ def _print_table(context: MachineContext, title: str, chosen: Sequence[RpmPackag
 def _confirm(context: MachineContext, parsed: ParsedOptions) -> bool:
     if parsed.has("y", "assumeyes"):
         return True
-    context.out("Is this ok [y/d/N]: ")
-    if context.stdin[:1] in ("y", "Y"):
+    prompt = "Is this ok [y/d/N]: "
+    if context.terminal:
+        while (answer := (context.ask(prompt) or "").strip().lower()) not in ("", "y", "yes", "n", "no"):
+            if answer == "d":
+                raise Unsupported("downloading packages without installing them")
+    else:
+        context.out(prompt)
+        answer = context.stdin.lower()
+    if answer.startswith("y"):
         return True
     context.out("Exiting on user command\n")
     return False

@@ -14,6 +14,7 @@ from hasim.linux.programs.program_base import (
     ParsedOptions,
     command,
     getopt,
+    read,
     read_inputs,
     resolve_operand,
     split_lines,
@@ -24,6 +25,10 @@ from hasim.linux.programs.program_base import (
 def cat(context: MachineContext, arguments: list[str]) -> int:
     """cat [-nbsETA] [FILE...]"""
     parsed = getopt("cat", arguments, "nbsETAet", ("number", "show-all"), refused="v")
+    if context.terminal and not arguments:
+        while (typed := context.ask("")) is not None:
+            context.out(typed + "\n")
+        return 0
     texts, status = read_inputs(context, "cat", parsed.operands)
     number = 0
     for _, text in texts:
@@ -102,7 +107,7 @@ def head(context: MachineContext, arguments: list[str]) -> int:
 
 @command("tail")
 def tail(context: MachineContext, arguments: list[str]) -> int:
-    """tail [-n NUMBER] [-f] [FILE...]; ``-f`` does not wait for more text."""
+    """tail [-n NUMBER] [-f] [FILE...]; ``-f`` waits for more text only on a terminal."""
     parsed = getopt("tail", _expand_count_options(arguments), "n:c:qv", ("lines=", "quiet"), idle="f F follow? retry")
     texts, status = read_inputs(context, "tail", parsed.operands)
     size = parsed.get("c")
@@ -114,6 +119,21 @@ def tail(context: MachineContext, arguments: list[str]) -> int:
         lines = text.splitlines(keepends=True)
         return "".join(lines[max(count - 1, 0) :] if sign == "+" else lines[len(lines) - min(count, len(lines)) :])
 
+    def render(later: MachineContext) -> None:
+        _print_with_headings(later, parsed, texts, cut)
+        seen = dict(texts)
+        for name in parsed.operands:
+            if not later.tree.is_file(resolve_operand(later, name)) or not (name in seen or "F" in parsed):
+                continue
+            old, text = seen.get(name, ""), read(later, name)
+            if not text.startswith(old):
+                later.err(f"tail: {name}: file truncated\n")
+            if text != old and len(texts) > 1 and not parsed.has("q", "quiet"):
+                later.out(f"\n==> {name} <==\n")
+            later.out(text.removeprefix(old))
+
+    if parsed.operands and ("F" in parsed or (texts and parsed.has("f", "follow"))):
+        context.follow(render)
     _print_with_headings(context, parsed, texts, cut)
     return status
 
@@ -346,14 +366,15 @@ def cut(context: MachineContext, arguments: list[str]) -> int:
 def tee(context: MachineContext, arguments: list[str]) -> int:
     """tee [-a] [FILE...]"""
     parsed = getopt("tee", arguments, "a", ("append",), idle="i")
-    context.out(context.stdin)
+    text = context.read_stdin()
+    context.out(text)
     status = 0
     for operand in parsed.operands:
         try:
             if parsed.has("a", "append"):
-                context.files.append(resolve_operand(context, operand), context.stdin)
+                context.files.append(resolve_operand(context, operand), text)
             else:
-                context.files.write(resolve_operand(context, operand), context.stdin)
+                context.files.write(resolve_operand(context, operand), text)
         except OSError as error:
             context.err(f"tee: {operand}: {error.strerror}\n")
             status = 1

@@ -131,7 +131,7 @@ class _Search:
     def _sources(self) -> Iterator[tuple[str, str]]:
         for operand in self.operands or (["."] if self.recursive else ["-"]):
             if operand == "-":
-                yield "(standard input)", self.context.stdin
+                yield "(standard input)", self.context.read_stdin()
                 continue
             yield from self._named(operand)
 

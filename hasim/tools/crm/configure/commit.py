@@ -30,9 +30,10 @@ def commit_draft(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bo
         return True
     sound = not draft.inventory.select("primitive") or verify_draft(shell, draft, list(draft.changed))
     if not sound:
-        if not force and not shell.preferences.force:
+        if force or shell.preferences.force:
+            shell.console.info("commit forced")
+        elif not shell.confirm("Do you still want to commit?"):
             return False
-        shell.console.info("commit forced")
     return store(shell, draft)
 
 
@@ -42,6 +43,15 @@ def commit_pending(shell: CrmShell) -> bool:
     succeeded = commit_draft(shell, draft) if draft is not None and draft.has_changed else True
     shell.discard_draft()
     return succeeded
+
+
+def leave_configure(shell: CrmShell) -> bool:
+    """Commit the pending changes, on a terminal only if the user agrees. False if a change could not be stored."""
+    draft = shell.open_draft
+    asks = shell.is_interactive and not shell.is_in_transit and draft is not None and draft.has_changed
+    if asks and not shell.confirm("There are changes pending. Do you want to commit them?"):
+        shell.discard_draft()
+    return commit_pending(shell)
 
 
 def _format_verify_line(line: str, indent: int) -> str:

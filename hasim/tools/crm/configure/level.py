@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure import selection
-from hasim.tools.crm.configure.commit import commit_draft, commit_pending, store, verify_draft
+from hasim.tools.crm.configure.commit import commit_draft, leave_configure, store, verify_draft
 from hasim.tools.crm.configure.meta_attributes import set_resource_meta
 from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
@@ -15,7 +15,7 @@ from hasim.tools.crmsh.load import METHODS, load
 from hasim.tools.crmsh.object_kinds import BY_KEYWORD
 from hasim.tools.crmsh.properties import PROPERTIES
 
-LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=True, on_leave=commit_pending)
+LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=True, on_leave=leave_configure)
 
 _PAIRS = "NAME=VALUE..."
 _OBJECTS: dict[str, str] = {
@@ -234,12 +234,8 @@ def commit(shell: CrmShell, arguments: list[str]) -> bool:
 @LEVEL.command("refresh")
 def refresh(shell: CrmShell, arguments: list[str]) -> bool:
     """drop all changes and read the configuration again"""
+    asks = shell.is_interactive and shell.require_draft().has_changed
+    if asks and not shell.confirm("All changes will be dropped. Do you want to proceed?"):
+        return True
     shell.discard_draft()
     return shell.get_draft() is not None
-
-
-@LEVEL.command("edit", "[args ...]")
-def edit(shell: CrmShell, arguments: list[str]) -> bool:
-    """edit the configuration in an editor, which needs a terminal"""
-    shell.console.info("edit not allowed in batch mode")
-    return False

@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 
 from hasim.cib import Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
+from hasim.linux.programs.editing import edit_file
+from hasim.linux.tty import TERMINAL_HINT
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.shell import CrmShell
 
@@ -307,6 +309,9 @@ def pull(shell: CrmShell, arguments: list[str]) -> None:
     """copy another node's file to this node"""
 
 
-@LEVEL.command("edit", modelled=False)
+@LEVEL.command("edit")
 def edit(shell: CrmShell, arguments: list[str]) -> None:
-    """edit the file in an editor, which needs a terminal"""
+    """edit the file in the terminal's editor"""
+    if shell.context.terminal is None:
+        raise Unsupported(f"crm corosync edit without a terminal. {TERMINAL_HINT}")
+    edit_file(shell.context, shell.context.terminal, _get_conf_path(shell))

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, Unsupported, parse_xml, write_xml
-from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.linux.tty import TERMINAL_HINT, EditRequest
+from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.resource.wait import wait_until_idle
@@ -48,19 +49,21 @@ def show_cib(run: Invocation, words: list[str]) -> None:
     """Show the CIB, or save it to a file."""
     name, options = _parse_arguments(words, ("scope",))
     scope = _get_scope(run, options)
-    cib = run.cib
-    if scope in ("", "cib"):
-        text = cib.text()
-    elif scope == "configuration":
-        text = write_xml(cib.configuration)
-    elif cib.configuration.first(scope) is None:
-        raise PcsError(f"unable to get cib, scope '{scope}' not present in cib")
-    else:
-        text = write_xml(cib.section(scope))
+    text = _format_scope(run.cib, scope)
     if not name:
         run.context.out(text)
         return
     run.context.files.write(run.context.resolve_path(name), text)
+
+
+def _format_scope(cib: Cib, scope: str) -> str:
+    if scope in ("", "cib"):
+        return cib.text()
+    if scope == "configuration":
+        return write_xml(cib.configuration)
+    if cib.configuration.first(scope) is None:
+        raise PcsError(f"unable to get cib, scope '{scope}' not present in cib")
+    return write_xml(cib.section(scope))
 
 
 def _get_scope(run: Invocation, options: dict[str, str]) -> str:
@@ -148,4 +151,28 @@ def upgrade(run: Invocation, words: list[str]) -> None:
         run.err("Cluster CIB has been upgraded to latest version")
 
 
-register_unsupported("cluster edit", "edit the CIB in an editor", "-f --config --wait")
+@command("cluster edit", "[scope=<section> | --config]", options="-f --config --wait")
+def edit(run: Invocation, words: list[str]) -> None:
+    """Edit the CIB, or one section of it, in the terminal's editor. EDITOR must be set."""
+    if "EDITOR" not in run.context.environment:
+        raise PcsError("$EDITOR environment variable is not set")
+    name, options = _parse_arguments(words, ("scope",))
+    if name:
+        raise PcsUsageError
+    if run.context.terminal is None:
+        raise Unsupported(f"pcs cluster edit without a terminal. {TERMINAL_HINT}")
+    scope = _get_scope(run, options)
+    text = _format_scope(run.cib, scope)
+    request = EditRequest("pcs cluster edit", text, text)
+    while (saved := run.context.terminal.edit(request)) is not None and saved[0] != saved[1]:
+        try:
+            root = parse_xml(saved[1])
+            _push(run, run.cib.with_section(root) if scope and root.tag == scope else Cib(root), scope)
+        except (CibError, PcsError) as error:
+            reason = f"unable to parse new cib: {error}" if isinstance(error, CibError) else str(error).split("\n")[0]
+            request = EditRequest(request.title, *saved, error=f"Error: {reason}")
+        else:
+            run.err("CIB updated")
+            wait_until_idle(run)
+            return
+    run.err("CIB not updated, no changes detected")

@@ -257,6 +257,7 @@ def auth(run: Invocation, words: list[str]) -> None:
     nodes = list_corosync_nodes(run)
     if not nodes:
         raise PcsError(f"Unable to read Corosync configuration '{PATH}': No such file or directory: '{PATH}'")
+    run.ask_credentials()
     unreachable = [name for name in nodes if run_on_node(run, name, "true")[0]]
     if unreachable:
         raise PcsError(f"Unable to communicate with {', '.join(unreachable)}")

@@ -40,6 +40,8 @@ def auth(run: Invocation, words: list[str]) -> None:
     require_node(run)
     if not words:
         raise PcsUsageError("No host specified")
+    if "--token" not in run.options:
+        run.ask_credentials()
     hosts = [word for word in words if not word.startswith("addr=")]
     for host in hosts:
         code, _ = run_on_node(run, host, "true")

@@ -22,7 +22,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids
-from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 WATCHDOG = "/dev/watchdog"
 OPTIONS = ("SBD_DELAY_START", "SBD_STARTMODE", "SBD_TIMEOUT_ACTION", "SBD_WATCHDOG_TIMEOUT")
@@ -297,14 +297,13 @@ def show_config(run: Invocation, words: list[str]) -> None:
     options="--force",
 )
 def set_up_device(run: Invocation, words: list[str]) -> None:
-    """Write the header and the slots of SBD to disks. It does not ask for confirmation here, so --force is required."""
+    """Write the header and the slots of SBD to disks. Without a terminal, --force is required."""
     require_node(run)
     several, options = _split(words, ("device",))
     devices = several["device"]
     if not devices:
         raise PcsUsageError("No device defined")
-    if not run.force:
-        raise PcsError(f"All current content on device(s) {format_quoted_list(devices)} will be overwritten{FORCE}")
+    run.confirm(f"All current content on device(s) {format_quoted_list(devices)} will be overwritten")
     unknown = sorted(set(options) - set(TIMES))
     if unknown:
         noun = "options" if len(unknown) > 1 else "option"
@@ -354,13 +353,11 @@ def list_watchdogs(run: Invocation, words: list[str]) -> None:
 
 @command("stonith sbd watchdog test", "[<watchdog>]", options="--force")
 def trigger_watchdog(run: Invocation, words: list[str]) -> None:
-    """Have a watchdog reset this node. It does not ask for confirmation here, so --force is required."""
+    """Have a watchdog reset this node. Without a terminal, --force is required."""
     require_node(run)
     if len(words) > 1:
         raise PcsUsageError
-    if not run.force:
-        danger = "This operation is expected to force-reboot this system without following any shutdown procedures"
-        raise PcsError(danger + FORCE)
+    run.confirm("This operation is expected to force-reboot this system without following any shutdown procedures")
     run.err("System will reset shortly")
     _, text = run.run_program("sbd", *(("-w", words[0]) if words else ()), "test-watchdog")
     raise PcsError(f"Unable to initialize test of the watchdog: {text.strip()}")

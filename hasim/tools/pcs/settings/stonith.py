@@ -8,7 +8,7 @@ from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.tools.pcs.invocation import FORCE, Invocation
+from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.resource.agent_metadata import AgentName, format_missing_agent, resolve_agent
 from hasim.tools.pcs.resource.create import mark_stopped
 from hasim.tools.pcs.resource.delete import delete_resource
@@ -176,16 +176,16 @@ def fence(run: Invocation, words: list[str]) -> None:
 
 @command("stonith confirm", "<node>", options="--force")
 def confirm(run: Invocation, words: list[str]) -> None:
-    """Tell the cluster that a node is certainly off. It does not ask for confirmation here, so --force is required."""
+    """Tell the cluster that a node is certainly off. Without a terminal, --force is required."""
     if len(words) != 1:
         raise PcsError("must specify one (and only one) node to confirm fenced")
     danger = (
         f"If node '{words[0]}' is not powered off or it does have access to shared resources, data corruption and/or "
         "cluster failure may occur"
     )
-    if not run.force:
-        raise PcsError(danger + FORCE)
-    run.warn(danger)
+    run.confirm(danger)
+    if run.force:
+        run.warn(danger)
     code, text = run.run_program("stonith_admin", "-C", words[0])
     if code:
         raise PcsError(f"unable to confirm fencing of node '{words[0]}'\n{text}")

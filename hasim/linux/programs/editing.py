@@ -1,0 +1,23 @@
+"""Editing a file in the terminal's editor."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.tty import EditRequest, Tty
+
+
+def edit_file(context: ProgramContext, terminal: Tty, path: str) -> None:
+    """Open an editor on a file, which need not exist, until it is saved or closed. An empty path cannot be saved."""
+    text = context.files.read(path) if path and context.files.exists(path) else ""
+    request = EditRequest(path or "[No Name]", text, text, path=path)
+    while (edit := terminal.edit(request)) is not None:
+        error = "E32: No file name"
+        if path:
+            try:
+                context.files.write(path, edit[1])
+                return
+            except OSError as failure:
+                error = f"E212: Can't open file for writing: {failure.strerror}"
+        request = replace(request, text=edit[1], error=error)

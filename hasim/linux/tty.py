@@ -1,0 +1,185 @@
+"""The terminal device of a command line.
+
+Python cannot suspend a program without threads, so a `Tty` holds the replies that have been typed so far. When a
+program needs more, `TerminalWait` ends the run. The caller then runs the line again, on a new copy of the world, with
+one more reply.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from operator import is_not
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from hasim.cib import Cib
+    from hasim.linux.shell.state import ShellHost, ShellState, Sink
+    from hasim.linux.shell.syntax_tree import Command
+
+CTRL_C = "\x03"
+CTRL_D = "\x04"
+"""End of input at a prompt; in an editor, quit without saving."""
+TERMINAL_HINT = "Use the Terminal tab for an interactive session."
+
+Reply = str | Mapping[str, str]
+"""A typed line, a control key, or a saved edit with the keys ``original`` and ``text``."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReplCheckpoint:
+    """The command line and replies that return a program to its current prompt without repeating side effects.
+
+    `prefix` turns a line at that prompt into a shell command for completion, and `cib` has the uncommitted objects.
+    """
+
+    line: str
+    replies: tuple[Reply, ...]
+    prefix: str
+    cib: Cib | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class LineRequest:
+    """A program waits for a line. The main prompt of a long-running program has a `checkpoint`."""
+
+    prompt: str
+    echo: bool = True
+    checkpoint: ReplCheckpoint | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class EditRequest:
+    """A program waits for an editor. `text` differs from `original` after a rejected edit."""
+
+    title: str
+    original: str
+    text: str
+    error: str = ""
+    path: str = ""
+    """The file that is edited, if saving only writes that file."""
+
+
+@dataclass(frozen=True, slots=True)
+class FollowRequest:
+    """A program runs until it is interrupted. `render` prints its whole output, given a context in a later world."""
+
+    render: Callable[[Any], object]
+    full_screen: bool
+
+
+@dataclass(frozen=True, slots=True)
+class LoginRequest:
+    """ssh has connected to `node`, which was named `host` and resolved to `address`."""
+
+    node: str
+    host: str
+    address: str
+
+
+TerminalRequest = LineRequest | EditRequest | FollowRequest | LoginRequest
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingProcess:
+    """The node, environment and parent shell of the program that made a request."""
+
+    node: str
+    environment: Mapping[str, str]
+    state: ShellState
+
+
+class TerminalWait(BaseException):
+    """Ends a run that needs the user. It derives from BaseException so that no simulated program catches it."""
+
+    def __init__(self, request: TerminalRequest) -> None:
+        super().__init__()
+        self.request = request
+        self.process: WaitingProcess | None = None
+        self.filters: list[tuple[ShellHost, ShellState, Command]] = []
+        """The pipeline commands that read the program's output."""
+
+
+class TerminalInterrupt(Exception):
+    """Ctrl-C was pressed at a prompt."""
+
+
+@dataclass
+class Tty:
+    """Supplies typed replies to the programs of one run, and collects what appears on the screen."""
+
+    replies: Sequence[Reply] = ()
+    typeahead: deque[str] = field(default_factory=deque)
+    """Pasted lines that a program may read at its main prompt, which saves a run for each of them."""
+    checkpoint: ReplCheckpoint | None = None
+    """The prompt at which the last line of `typeahead` was read. `replies` then start from there."""
+    position: int = 0
+    """The number of replies that have been read."""
+    outputs: list[Sink] = field(default_factory=list)
+    """The sink of the screen, followed by the pipes that lead to it."""
+    screen: list[str] = field(default_factory=list)
+    """The output since the last reply."""
+    notices: list[str] = field(default_factory=list)
+    """Output from before the last reply that the user has not seen."""
+    snapshot: Callable[[], list[object]] = list
+    """Returns the immutable parts of the world."""
+    wait: TerminalWait | None = None
+    """What the run ended with, if it did not finish."""
+    has_side_effects: bool = False
+    """Whether the world changed between the first reply and the last prompt."""
+    is_cleared: bool = False
+    has_exited: bool = False
+    _initial: list[object] = field(default_factory=list, init=False)
+
+    @property
+    def is_replaying(self) -> bool:
+        """Whether more replies follow, so that the current output has been shown before."""
+        return self.position < len(self.replies)
+
+    def read_line(self, prompt: str, *, echo: bool = True, checkpoint: ReplCheckpoint | None = None) -> str | None:
+        """Return the next line, or None for Ctrl-D. Raises TerminalInterrupt for Ctrl-C."""
+        if not self.is_replaying:
+            self.has_side_effects = any(map(is_not, self._initial, self.snapshot()))
+            if checkpoint is None or not self.typeahead or self.has_side_effects:
+                raise TerminalWait(LineRequest(prompt, echo, checkpoint))
+            self.checkpoint, self.position = checkpoint, len(checkpoint.replies)
+            self.replies = (*checkpoint.replies, self.typeahead.popleft())
+            self.notices += [*self.screen, format_echo(prompt, str(self.replies[-1]))]
+        reply = self.replies[self.position]
+        line = reply if isinstance(reply, str) else ""  # A replayed command can fail before it opens its editor.
+        self.outputs[0](format_echo(prompt, line, echo=echo))
+        self._advance()
+        if line == CTRL_C:
+            raise TerminalInterrupt
+        return None if line == CTRL_D else line
+
+    def edit(self, request: EditRequest) -> tuple[str, str] | None:
+        """Return the text that the editor was opened on and the saved text, or None if nothing was saved."""
+        if not self.is_replaying:
+            raise TerminalWait(request)
+        reply = self.replies[self.position]
+        if not isinstance(reply, str):
+            self._advance()
+            return reply["original"], reply["text"]
+        if reply == CTRL_D:
+            self._advance()
+        else:  # A replayed edit is no longer valid, and the reply belongs to the next prompt.
+            self.screen.append(request.error + "\n")
+        return None
+
+    def clear(self) -> None:
+        """Clear the screen."""
+        self.is_cleared = True
+        self.screen.clear()
+
+    def _advance(self) -> None:
+        self._initial = self._initial or self.snapshot()
+        self.position += 1
+        self.screen.clear()
+
+
+def format_echo(prompt: str, line: str, *, echo: bool = True) -> str:
+    """Return what stays on the screen after a line or a control key was typed at a prompt."""
+    shown = "^C" if line == CTRL_C else line if echo and line != CTRL_D else ""
+    return f"{prompt}{shown}\n" if prompt or line != CTRL_D else ""
