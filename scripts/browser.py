@@ -65,8 +65,8 @@ CLICK = """(button) => new Promise((resolve, reject) => {
   requestAnimationFrame(tick);
 })"""
 
-PLOT = ".hs-plot[aria-busy=false] img"
-"""Matches the plot in the side panel once it is up to date."""
+PLOT = ".hasim-plot[aria-busy=false] img"
+"""Matches the figure in the Plots tab once it is up to date."""
 
 BOARD = """\
 from hasim import Session

@@ -7,12 +7,12 @@ import subprocess
 from collections.abc import Iterable
 
 import pytest
+from hasim.lab.panels.commands import KINDS
 
 from hasim.cib import Cib, Element
 from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES
 from hasim.importers.import_notes import iter_live_notes
-from hasim.lab.panels.commands import KINDS
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.tools.equivalents import translate_change
 from tests.support import require_program

@@ -181,7 +181,8 @@ class Board:
         self.controller.redo()
 
     def why(self, name: str) -> None:
-        """Show above the diagram why the resource or node `name` is in its current state, unless `hidden` is set."""
+        """Show in the Explain tab why the resource or node `name` is in its current state, unless `hidden` is set."""
+        self.session.why(name)  # Raises for an unknown name.
         self.controller.explain(name)
 
     def open(self, session: Session, *, note: str = "") -> None:
@@ -195,7 +196,7 @@ class Board:
         session : Session
             The session to show. It may have other nodes.
         note : str, optional
-            The text for the log below the diagram.
+            The text for the status bar.
         """
         self.controller.open(session, note=note)
 

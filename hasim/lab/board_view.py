@@ -6,23 +6,27 @@ from uuid import uuid4
 import ipywidgets as widgets
 
 from hasim.i18n import translate
-from hasim.lab.model.context_menu import format_menu_title, list_menu_items
+from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
+from hasim.lab.model.overflow_menu import list_overflow_items
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.notebook import CELL, get_cell_id
-from hasim.lab.panels.advanced_controls import AdvancedControls
-from hasim.lab.panels.drawer import PanelDrawer
-from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, SEARCH_KEY, handle_key
+from hasim.lab.notebook import get_cell_id
+from hasim.lab.panels.plots import PlotsPanel
+from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SEARCH_KEY, handle_key
+from hasim.lab.panels.tabs import DIALOGS, BoardPanel, PanelArea
 from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
-from hasim.lab.widgets.explanation_card import ExplanationCard
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
-from hasim.lab.widgets.outage_search import OutageSearchControl
+from hasim.lab.widgets.outage_search import OutageSearchPanel
+from hasim.lab.widgets.splitter import Splitter
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
 from hasim.session.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
+
+OVERFLOW = "overflow"
+"""Stands for the toolbar's menu button where a selection in the diagram is expected."""
 
 
 class BoardView:
@@ -40,21 +44,32 @@ class BoardView:
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
         self._lecture_bar = LectureBar(controller)
         self._autosave_bar = AutosaveBar(controller, controller.autosave) if controller.autosave else None
-        self.explanation_card = ExplanationCard(controller, self._show_scores)
-        self.outage_search = OutageSearchControl(controller)
-        self.widget = widgets.VBox()
-        self.widget.add_class("hasim-controls").add_class(f"hasim-{self.name}")
-        self._create_controls()
-        controller.observe(self._on_refresh, "revision")
+        self.outage_search = OutageSearchPanel(controller)
+        self.plots = PlotsPanel(controller)
+        self.panels = PanelArea(controller, {"plots": self.plots, "outages": self.outage_search}, self._create_panel)
+        controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.
+        self.toolbar = Toolbar(controller)
+        controller.observe(lambda _: self.panels.refresh(), "revision")
+        controller.player.observe(lambda _: self.panels.refresh(), "playing")
+        self.widget = self._arrange_widgets()
         controller.observe(self._on_progress, "progress")
         controller.observe(self._on_branches_replaced, "branches")
-        controller.observe(self._on_large, "large")
+        controller.observe(self._on_mode_change, ["large", "expanded"])
+        controller.observe(self._on_explained, "explained")
         self._listener.observe(lambda _: self.refresh_if_stale(), "visible")
 
-    @property
-    def drawer(self) -> PanelDrawer:
-        """The container of the panels."""
-        return self.advanced_controls.drawer
+    def _arrange_widgets(self) -> widgets.VBox:
+        splitter = Splitter(label=translate("live.splitter", self.controller.lang)).add_class("hasim-splitter")
+        split = widgets.VBox([self.cluster_widget, splitter, self.panels.widget]).add_class("hasim-split")
+        autosave = [self._autosave_bar.widget] if self._autosave_bar else []
+        self._note.add_class("hasim-note-bar")
+        rows = [self.toolbar.widget, *autosave, self._note, self._lecture_bar.widget, split, self._log, self._listener]
+        return widgets.VBox(rows).add_class("hasim-controls").add_class(f"hasim-{self.name}")
+
+    def _create_panel(self, key: str) -> BoardPanel:
+        from hasim.lab.panels.registry import PANEL_CLASSES
+
+        return PANEL_CLASSES[key](self.controller, self.controller.lang)
 
     def refresh_if_stale(self) -> None:
         """Refresh the Board if it is on screen and its session was changed elsewhere."""
@@ -62,38 +77,32 @@ class BoardView:
             self.controller.refresh()
 
     def open_menu(self, pick: str) -> None:
-        """Open the context menu of a selection in the diagram, such as "node:node1"."""
-        controller, selection = self.controller, Selection.parse(pick)
-        if not controller.has_hidden_steps:  # The menu items would reveal the result.
-            items = [(item.key, item.label) for item in list_menu_items(controller, selection)]
-            self._listener.show_menu(pick, format_menu_title(controller, selection), items, controller.lang)
+        """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
+        controller, lang = self.controller, self.controller.lang
+        if pick == OVERFLOW:
+            self._listener.show_menu(pick, translate("live.more", lang), self._list_items(pick), lang)
+        elif not controller.has_hidden_steps:  # The menu items would reveal the result.
+            title = format_menu_title(controller, Selection.parse(pick))
+            self._listener.show_menu(pick, title, self._list_items(pick), lang)
 
     def run_menu_item(self, pick: str, key: str) -> None:
-        """Run an item of the context menu of a selection, if it still applies."""
-        for item in list_menu_items(self.controller, Selection.parse(pick)):
-            if item.key == key:
+        """Run an item of a menu, if it still applies."""
+        for item in self._list_items(pick):
+            if item.key == key and not item.disabled_reason:
                 self.controller.call_from_widget(item.action)
 
-    def _create_controls(self) -> None:
-        """Create the widgets that depend on the nodes of the cluster, and lay out all widgets."""
-        self.toolbar = Toolbar(self.controller, self.outage_search.button)
-        self.advanced_controls = AdvancedControls(self.controller, self._listener.scroll_to)
-        self.widget.children = (
-            self.toolbar.widget,
-            *([self._autosave_bar.widget] if self._autosave_bar else []),
-            self._note,
-            self._lecture_bar.widget,
-            self.explanation_card.widget,
-            self.outage_search.widget,
-            self.cluster_widget,
-            self._log,
-            self.advanced_controls.widget,
-            self._listener,
-        )
+    def _list_items(self, pick: str) -> list[MenuItem]:
+        if pick == OVERFLOW:
+            return list_overflow_items(self.controller, DIALOGS, self._open_panel)
+        return list_menu_items(self.controller, Selection.parse(pick))
 
-    def _show_scores(self, resource: str) -> None:
-        self.drawer.open("why")
-        self.drawer.panel("why").ask(resource)
+    def _open_panel(self, key: str) -> None:
+        self.panels.open(key)
+        self.panels.focus()
+
+    def _on_explained(self, change: dict[str, str]) -> None:
+        if change["new"]:
+            self.panels.open("why")
 
     def _handle_input(self, message: dict[str, str]) -> None:
         """Handle a click or key press that the page reports."""
@@ -112,7 +121,10 @@ class BoardView:
         if key in nodes:
             self.open_menu(f"node:{nodes[key]}")
         elif key == SEARCH_KEY:
+            self.panels.open("outages")
             self.outage_search.toggle()
+        elif key in PANEL_KEYS:
+            self._open_panel(PANEL_KEYS[key])
         else:
             handle_key(self.controller, key)
 
@@ -130,8 +142,6 @@ class BoardView:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
 
     def _on_progress(self, _: object) -> None:
-        if self.controller.expanded and CELL.is_running:
-            self._listener.scroll_to(".hasim-live", docked_only=True)
         if not self.controller.hidden:
             try:
                 self.animator.show_first_frame(self.controller.session, self.title)
@@ -139,17 +149,14 @@ class BoardView:
                 report_error(error)
 
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:
-        """Rebuild the controls if the new session may have other nodes."""
+        """Discard the panels if the new session may have other nodes."""
         controller = self.controller
         if has_same_start(change["old"].current.header, controller.session.header):
             return
-        self.toolbar.dispose()
-        self.advanced_controls.dispose()
         controller.player.stop()
         self.outage_search.close()
-        controller.panel, controller.expanded = "", False
-        self._create_controls()
+        self.panels.reset()
 
-    def _on_large(self, change: dict[str, bool]) -> None:
-        self._listener.large = change["new"]
-        (self.widget.add_class if change["new"] else self.widget.remove_class)("hasim-large")
+    def _on_mode_change(self, change: dict[str, Any]) -> None:
+        self._listener.large = self.controller.large
+        (self.widget.add_class if change["new"] else self.widget.remove_class)(f"hasim-{change['name']}")

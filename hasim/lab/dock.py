@@ -55,6 +55,11 @@ class BoardDock:
             kernel.activate(view)
             self._bring_to_front(view)
 
+    def focus_terminal(self, view: BoardView) -> None:
+        """Ask the page to focus a Board's terminal. It does so only if the learner ran just the Board's cell."""
+        if self._comm is not None and not self.resuming:
+            self._comm.send({**self.get_state(), "focus": view.name})
+
     def _bring_to_front(self, view: BoardView) -> None:
         if self._front != view.name:
             self._front = view.name

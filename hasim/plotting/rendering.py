@@ -87,9 +87,11 @@ def encode_figure(
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
-def render_plot(kind: str, *args: object, lang: str, file_format: str = "png", pixel_ratio: float = 2) -> RenderedPlot:
+def render_plot(
+    kind: str, *args: object, lang: str, file_format: str = "png", pixel_ratio: float = 2, palette: Palette = LIGHT
+) -> RenderedPlot:
     """Render one of ``PLOT_KINDS`` at its suggested size. `args` are passed to the plot function."""
-    with open_figure() as figure:
+    with open_figure(palette=palette) as figure:
         module = import_module(f"hasim.plotting.{kind}")
         options = {} if kind in ("history", "failcounts") else {"lang": lang}  # Their size does not depend on text.
         figure.set_size_inches(module.suggest_size(*args, **options))

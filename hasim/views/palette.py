@@ -86,3 +86,14 @@ PALETTE_CSS: Final = (
     f':root {{ {_format_properties(LIGHT)} }}\n[data-jp-theme-light="false"] {{ {_format_properties(DARK)} }}\n'
 )
 """The colors as CSS custom properties, such as ``--hasim-ok``, that follow the JupyterLab theme."""
+
+
+def _format_variable(name: str, fallback: str) -> str:
+    return f"var(--hasim-{name.replace('_', '-')}, {fallback})"
+
+
+THEME: Final = Palette(
+    **{name: _format_variable(name, color) for name, color in asdict(LIGHT).items() if name != "series"},
+    series=tuple(_format_variable(f"series-{index}", color) for index, color in enumerate(LIGHT.series)),
+)
+"""References to those properties, for inline styles. They fall back to the light colors."""

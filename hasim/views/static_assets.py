@@ -7,7 +7,7 @@ from hasim.i18n import translate
 
 _STATIC: Final = Path(__file__).with_name("static")
 CLUSTER_VIEW_SCRIPT: Final = "".join(
-    (_STATIC / name).read_text(encoding="utf-8") for name in ("plot_panel.js", "caption.js", "cluster_view.js")
+    (_STATIC / name).read_text(encoding="utf-8") for name in ("caption.js", "cluster_view.js")
 )
 CLUSTER_VIEW_CSS: Final = "".join(
     (_STATIC / name).read_text(encoding="utf-8") for name in ("caption.css", "cluster_view.css")

@@ -44,16 +44,16 @@ def get_widget_states(board: Board) -> set[str]:
 
 
 def request_plot(board: Board) -> dict[str, str]:
-    """Return the reply to the side panel's request for its plot."""
+    """Return the reply to the request of the Plots tab for its image."""
     request = {
-        "revision": board.view.cluster_widget.view_data["plot"],
+        "revision": board.view.plots.plot.revision,
         "width": 550,
         "height": 200,
         "ratio": 1,
         "dark": False,
     }
-    with patch.object(board.view.cluster_widget, "send") as send:
-        board.view.cluster_widget._handle_custom_msg({"plot": request}, [])
+    with patch.object(board.view.plots.plot, "send") as send:
+        board.view.plots.plot._handle_custom_msg({"plot": request}, [])
     return dict(send.call_args.args[0])
 
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 import json
 import os
 import shutil
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 from typing import Any
 
+from hasim.i18n import translate
+from hasim.lab.panels.tabs import DIALOGS, TABS
 from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
@@ -33,12 +35,19 @@ BACK = ".hasim-restore"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
 }"""
-PLOT_IN_VIEW = """() => {
-  const find = (name) => [...document.querySelectorAll(name)].find((each) => each.offsetParent);
-  const bottom = (name) => find(name).getBoundingClientRect().bottom;
-  return find('.hasim-dock').scrollTop === 0 && bottom('.hs-plot') <= bottom('.hasim-dock')
-    && bottom('.hs-diagram') <= bottom('.hs-view');
+DIAGRAM_IN_VIEW = """() => {
+  const board = [...document.querySelectorAll('.hasim-controls')].find((each) => each.offsetParent);
+  const box = (name) => board.querySelector(name).getBoundingClientRect();
+  const frame = box('.hasim-live');
+  const parts = [...board.querySelectorAll('.hasim-live :is(.hs-caption, .hs-node, .hs-client, .hs-host)')];
+  const contains = (outer, inner) => inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1
+    && inner.left >= outer.left - 1 && inner.right <= outer.right + 1;
+  const viewport = {top: 0, left: 0, bottom: innerHeight, right: innerWidth};
+  return parts.length > 1 && parts.every((part) => contains(frame, part.getBoundingClientRect()))
+    && [frame, box('.hasim-act-more'), box('.hasim-panels')].every((each) => contains(viewport, each))
+    && box('.hasim-panels').height >= 150;
 }"""
+"""Whether the toolbar, the whole diagram and the tabs are visible without scrolling."""
 
 
 @dataclass(slots=True)
@@ -130,16 +139,41 @@ class Journey:
         self.page.click(button)
         return self.page.wait_for_function("() => window.observed").json_value()
 
-    def more(self) -> None:
-        """Show everything that a Board offers."""
-        if not self.page.is_visible(".hasim-advanced"):
-            self.page.click(".hasim-act-more")
-            self.page.wait_for_selector(".hasim-advanced")
+    def open_tab(self, name: str) -> None:
+        """Open a tab, a panel within a tab or a dialog, and wait for its content."""
+        if name in DIALOGS:
+            self.choose("overflow", name)
+        else:
+            tab = next(tab for tab, panels in TABS.items() if name in (tab, *panels))
+            name = name if name in TABS[tab] else TABS[tab][0]
+            self._click_tab(".hasim-tabs", translate(f"tab.{tab}", self.lang))
+            if len(TABS[tab]) > 1:
+                self._click_tab(".hasim-subtabs", translate(f"panel.{name}", self.lang))
+        self.page.wait_for_selector(f".hasim-page-{name} > .jupyter-widgets:visible")
 
-    def open(self, panel: str) -> None:
-        """Open a panel."""
-        self.more()
-        self.page.click(f".hasim-open-{panel}")
+    def _click_tab(self, tabs: str, title: str) -> None:
+        self.page.locator(f"{tabs} > .lm-TabBar:visible").get_by_text(title, exact=True).click()
+
+    def choose(self, selection: str, item: str) -> None:
+        """Choose an item from the menu of a selection in the diagram, or from the "overflow" menu."""
+        in_diagram = f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{selection}']"
+        self.page.click(f"{'.hasim-act-more' if selection == 'overflow' else in_diagram}:visible")
+        self.page.click(f".hasim-menu [data-hasim-menu-item='{item}']")
+
+    @contextmanager
+    def use_theme(self, name: str) -> Iterator[None]:
+        """Use the "Light" or "Dark" theme, and then restore the default, because later tests share the settings."""
+        self._set_theme(name)
+        try:
+            yield
+        finally:
+            self._set_theme("Light")
+
+    def _set_theme(self, name: str) -> None:
+        theme = f"JupyterLab {name}"
+        self.page.evaluate("(theme) => window.jupyterapp.commands.execute('apputils:change-theme', {theme})", theme)
+        self.page.wait_for_selector(f"body[data-jp-theme-name='{theme}']", state="attached")
+        self.page.wait_for_selector("#jupyterlab-splash", state="detached")
 
     def focused(self) -> str:
         """Which place of a picture has the focus; "" for another one of the Board's page."""
@@ -164,5 +198,5 @@ class Journey:
         """Keep a picture of the page where HASIM_SCREENSHOTS names a folder."""
         wanted = os.environ.get("HASIM_SCREENSHOTS")
         if wanted:
-            self.page.wait_for_selector(".hs-plot[aria-busy=true]:visible", state="detached")
+            self.page.wait_for_selector(".hasim-plot[aria-busy=true]:visible", state="detached")
             self.page.screenshot(path=Path(wanted) / f"{name}-{self.lang}.png", animations="disabled")

@@ -4,7 +4,7 @@ const viewData = JSON.parse(document.getElementById("view-data").textContent);
 const container = document.getElementById("cluster-view");
 const model = { get: (name) => (name === "view_data" ? viewData : "incident"), on() {}, off() {}, send() {} };
 render({ model, el: container });
-container.querySelector(".hs-plot").replaceWith(document.getElementById("plot"));
+container.querySelector(".hs-view").after(document.getElementById("plot"));
 container.querySelector(".hs-view").after(container.querySelector(".hs-replay")); // the transitions replace the list of events
 
 const frameButtons = [...container.querySelectorAll("[data-frame]")];

@@ -25,10 +25,10 @@ from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.session import Session
 from hasim.session.autosave_journal import has_same_start
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 _ipython: Any = _display_module  # IPython.display is untyped.
-DONE, OPEN, HINT = LIGHT.ok, LIGHT.error, LIGHT.accent
+DONE, OPEN, HINT = THEME.ok, THEME.error, THEME.accent
 RESULT_KEY = "verdict"
 """The session header key that stores the last result for display. Grading ignores it."""
 REQUESTED_KEY: Final = "asked"
@@ -100,6 +100,7 @@ class ExercisePanel:
         name = exercise.title.render(lang).partition(":")[0]
         self.board = Board(exercise.setup.create_session(lang, exercise.name), lang=lang, title=name)
         self.board.view.outage_search.disable()
+        self.board.controller.tab = "terminal"
         self._answers = self._create_choices() if isinstance(exercise, QuizExercise) else None
         resumed = self._resume()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
@@ -203,7 +204,7 @@ class ExercisePanel:
         self._clear_answer()
 
     def open_new_session(self, note: str = "") -> None:
-        """Start a new session, keeping the old one's file. `note` is shown in the Board's log."""
+        """Start a new session, keeping the old one's file. `note` is shown in the Board's status bar."""
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name), note=note)
         self._clear_answer()
 
@@ -231,6 +232,7 @@ class ExercisePanel:
         _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang)}"))
         _ipython.display(self.widget)
         self.board._ipython_display_()
+        DOCK.focus_terminal(self.board.view)
 
 
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:

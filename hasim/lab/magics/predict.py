@@ -24,7 +24,7 @@ from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 from hasim.views.resource_hierarchy import list_primitives
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
@@ -39,7 +39,7 @@ FACTS = {
 COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
 UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
-RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
+RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
 
 
 def predict(line: str, cell: str) -> None:

@@ -15,11 +15,13 @@ from hasim.views.resource_hierarchy import list_primitives
 
 @dataclass(frozen=True, slots=True)
 class MenuItem:
-    """An entry of a context menu. `key` is unique within the menu."""
+    """An entry of a menu. `key` is unique within the menu, and `checked` is None unless the entry is a switch."""
 
     key: str
     label: str
     action: Callable[[], None]
+    disabled_reason: str = ""
+    checked: bool | None = None
 
 
 def list_menu_items(controller: BoardController, selection: Selection) -> list[MenuItem]:
@@ -48,6 +50,8 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
     if node not in session.machines:
         return
     yield from _iter_machine_items(controller, node)
+    if len(session.nodes) > 2 and node in session.nodes:  # The diagram then has no link for each pair.
+        yield from (_create_peer_item(controller, node, peer) for peer in session.nodes if peer != node)
     if session.view() is not None:
         yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))
 
@@ -125,6 +129,12 @@ def _iter_link_items(controller: BoardController, node: str, other: str) -> Iter
 def _create_kill_item(controller: BoardController, resource: str, node: str) -> MenuItem:
     label = translate("board.kill", controller.lang, resource=resource)
     return MenuItem(f"kill:{resource}", label, lambda: controller.kill(resource, node))
+
+
+def _create_peer_item(controller: BoardController, node: str, peer: str) -> MenuItem:
+    kind = "heal" if frozenset((node, peer)) in controller.session.world.network.cuts else "cut"
+    label = translate(f"offer.{kind}", controller.lang, node=peer)
+    return MenuItem(f"{kind}:{peer}", label, lambda: controller.fault(kind, between=[node, peer]))
 
 
 def _create_reachability_item(controller: BoardController, node: str, host: str) -> MenuItem:

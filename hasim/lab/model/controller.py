@@ -13,6 +13,7 @@ from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.clock import RealTimeClock
 from hasim.lab.model.history import NotableEventIndex, can_split_wait, split_wait
+from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.timer_loop import TimerLoop
@@ -62,17 +63,16 @@ class BoardController(ObservableBoardState):
     def explain(self, name: str) -> None:
         """Request the explanation of a resource or node, unless results are hidden."""
         if not self.hidden:
+            if name in list_movable(self.session):
+                self.selected = name
             self.explained = ""  # Notify the observers even if the name is unchanged.
             self.explained = name
 
     def dismiss(self) -> None:
-        """Close the open panel. In large mode, also close the advanced controls or, if they are closed, the mode."""
+        """Close the dialog or, in large mode, hide the tabs or else leave the mode."""
         if self.large and not self.expanded:
             self.large = False
-            return
-        self.panel = ""
-        if self.large:
-            self.expanded = False
+        self.dialog, self.expanded = "", False
 
     def kill(self, resource: str, node: str | None = None) -> None:
         """Call `Session.kill` and show the result."""
@@ -131,7 +131,9 @@ class BoardController(ObservableBoardState):
                 verb()
             except SessionError as error:
                 rejection = error
-                self.outcome = StepOutcome([attempt], str(error)) if attempt else StepOutcome(error=str(error))
+                self.outcome = (
+                    StepOutcome([attempt], str(error), failed=True) if attempt else StepOutcome(error=str(error))
+                )
                 return
             self.show_progress()
             for step in self.session.history[start:]:
@@ -341,6 +343,7 @@ class BoardController(ObservableBoardState):
 
     def _log_result(self, result: CommandResult) -> None:
         self.outcome.printed = result.stdout + result.stderr
+        self.outcome.failed = bool(result.exit)
         if result.exit:
             self.outcome.printed += "# " + translate("board.exit", self.lang, status=result.exit)
 

@@ -34,13 +34,15 @@ class ObservableBoardState(HasTraits):
     large = Bool()
     """Whether the Board fills the window in large type."""
     expanded = Bool()
-    """Whether the advanced controls are open."""
-    panel = Unicode()
-    """The key of the open panel, or ""."""
+    """Whether the toolbar and the tabs are shown in large mode, which normally hides them."""
+    tab = Unicode("plots")
+    """The selected tab: "plots", "terminal", "explain", "configuration" or "history"."""
+    dialog = Unicode()
+    """The panel that is shown in place of the tabs, or ""."""
     selected = Unicode()
     """The resource that the toolbar acts on and whose scores the diagram shows, or ""."""
     explained = Unicode()
-    """The resource or node whose explanation is shown, or ""."""
+    """The resource or node that the Explain tab shows instead of the selected resource, or ""."""
 
     def __init__(self, session: Session, lang: str) -> None:
         super().__init__(session=session, branches=BranchSet(session, lang))
@@ -50,6 +52,8 @@ class ObservableBoardState(HasTraits):
         self._in_step = False
         self.is_ticking = False
         """Whether the current change comes from the running clock and not from the user."""
+        self.observe(lambda _: setattr(self, "explained", ""), "selected")
+        self.observe(lambda _: setattr(self, "expanded", False), "large")
         self.observe(self._on_mode_change, ["hidden", "large"])
 
     @property
@@ -87,6 +91,10 @@ class ObservableBoardState(HasTraits):
         """Notify the widgets that they must show the current state."""
         self._shown_world = self.session.world
         self.revision += 1
+
+    def toggle(self, name: str) -> None:
+        """Invert a Boolean trait."""
+        setattr(self, name, not getattr(self, name))
 
     def show_progress(self) -> None:
         """Notify the widgets that the first frame of a running step is available."""

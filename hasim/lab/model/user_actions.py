@@ -52,3 +52,5 @@ class StepOutcome:
     lines: list[str] = field(default_factory=list)
     printed: str = ""
     error: str = ""
+    failed: bool = False
+    """Whether the last command was rejected, so that `printed` says why."""

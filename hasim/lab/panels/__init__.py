@@ -1,1 +1,1 @@
-"""The panels behind the "More" button. `registry` lists them and `drawer` shows one at a time."""
+"""The panels below the diagram. `tabs` arranges them."""

@@ -17,14 +17,14 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, update_traits
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
 from hasim.tools.equivalents.verbs import CRM, LOW
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 OUTPUT_STYLE = (
-    f"{MONOSPACE_STYLE};background:{LIGHT.surface};border:1px solid {LIGHT.divider};border-radius:4px;margin:2px 0;"
+    f"{MONOSPACE_STYLE};background:{THEME.surface};border:1px solid {THEME.divider};border-radius:4px;margin:2px 0;"
     f"padding:4px 8px;"
     "white-space:pre-wrap;overflow-wrap:anywhere"
 )
@@ -90,7 +90,7 @@ def _format_impact(impact: ResourceImpact, lang: str) -> tuple[list[str], str]:
     quiet = not text and impact.before == impact.after
     text = translate("panel.configure.stays", lang) if quiet else text
     cells = [impact.resource, _format_roles(impact.before, lang), _format_roles(impact.after, lang), text]
-    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if impact.before != impact.after else ""
+    ink = f"color:{THEME.muted}" if quiet else "font-weight:bold" if impact.before != impact.after else ""
     return cells, ink
 
 
@@ -111,12 +111,6 @@ def _render_output(title: str, text: str, lang: str) -> str:
     )
 
 
-FONT = (
-    "<style>.hasim-configure-text textarea{font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;"
-    "font-size:12.5px;line-height:1.4;white-space:pre;overflow:auto}</style>"
-)
-
-
 class ConfigurationPanel:
     """The configuration as text; buttons to preview, apply and discard changes; and the result of the preview."""
 
@@ -126,8 +120,11 @@ class ConfigurationPanel:
         self._trial: DryRun | None = None
         self._filling = False
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
-        self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
-        self._text = widgets.Textarea(rows=16, layout=widgets.Layout(width="98%"))
+        self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="11em", margin="2px"))
+        self._text = widgets.Textarea(
+            description=translate("tab.configuration", lang), layout=widgets.Layout(width="auto")
+        )
+        self._text.add_class("hasim-unlabeled")
         self._preview = create_button(translate("panel.configure.preview", lang), self._try, icon="search")
         self._apply = create_button(
             translate("panel.configure.apply", lang), self._store, style="primary", icon="check"
@@ -148,8 +145,8 @@ class ConfigurationPanel:
                 self._discard,
             ]
         )
-        style = widgets.HTML(FONT, layout=widgets.Layout(display="none"))
-        self.widget = widgets.VBox([style, row, self._note, self._text, self._found, self._commands])
+        self.widget = widgets.VBox([row, self._note, self._found, self._commands, self._text])
+        self.widget.add_class("hasim-fill")
 
     @property
     def _xml(self) -> bool:
@@ -170,11 +167,13 @@ class ConfigurationPanel:
             self._fill(now)
         if self._trial is not None and (untouched or now != self._read):
             self._forget()
-        key = "no_cluster" if self._node is None else "behind" if behind else "label"
-        note = translate(f"panel.configure.{key}", self._lang)
+        key = "no_cluster" if self._node is None else "behind" if behind else ""
+        note = translate(f"panel.configure.{key}", self._lang) if key else ""
         update_traits(
             self._note,
-            value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>',
+            value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>'
+            if note
+            else "",
         )
         self._allow()
 
@@ -185,8 +184,9 @@ class ConfigurationPanel:
         self._filling = False
 
     def _allow(self) -> None:
-        update_traits(self._preview, disabled=self._node is None)
-        update_traits(self._apply, disabled=self._trial is None or not self._trial.accepted)
+        set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
+        is_accepted = self._trial is not None and self._trial.accepted
+        set_disabled(self._apply, "" if is_accepted else translate("disabled.apply", self._lang))
 
     def _edited(self) -> None:
         if not self._filling:

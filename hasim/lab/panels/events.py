@@ -12,14 +12,14 @@ from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, 
 from hasim.linux.world import EventRecord
 from hasim.pacemaker.event_text import describe_kind, describe_record
 from hasim.session import Session
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 MAX_EVENTS = 200
 """The greatest number of events that are shown; the oldest are left out."""
 EVERY = ""
 WIDTHS = {"kind": "11em", "node": "8em", "resource": "9em", "text": "8em", "start": "4.5em", "end": "4.5em"}
 CELL = 'style="text-align:left;padding-right:1em;vertical-align:top"'
-LINK = f"border:0;background:none;padding:0;font:inherit;color:{LIGHT.accent};text-decoration:underline;cursor:pointer"
+LINK = f"border:0;background:none;padding:0;font:inherit;color:{THEME.accent};text-decoration:underline;cursor:pointer"
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,9 +141,8 @@ def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) 
         count += translate("panel.events.last", lang, count=len(rows))
     hint = translate("panel.events.hint", lang) if rows else ""
     body = f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(reversed(rows))}</tbody></table>"
-    scroll = f'<div tabindex="0" data-scroll style="max-height:320px;overflow:auto">{body}</div>'
-    note = f"{escape(count)} <span style='color:{LIGHT.muted}'>{escape(hint)}</span>"
-    return f'<div class="hasim-events" lang="{lang}" style="{PANEL_STYLE}">{note}{scroll}</div>'
+    note = f"{escape(count)} <span style='color:{THEME.muted}'>{escape(hint)}</span>"
+    return f'<div class="hasim-events" lang="{lang}" style="{PANEL_STYLE}">{note}{body}</div>'
 
 
 def _render_row(event: EventRow, lang: str) -> str:
@@ -154,5 +153,5 @@ def _render_row(event: EventRow, lang: str) -> str:
     if event.future:
         kind += " " + translate("panel.events.future", lang)
     cells = [escape(each) for each in (event.record.node, kind, describe_record(event.record, lang))]
-    ink = f' style="color:{LIGHT.muted};font-style:italic"' if event.future else ""
+    ink = f' style="color:{THEME.muted};font-style:italic"' if event.future else ""
     return f"<tr{ink}><td {CELL}>{link}</td>" + "".join(f"<td {CELL}>{cell}</td>" for cell in cells) + "</tr>"

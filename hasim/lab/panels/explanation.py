@@ -12,80 +12,81 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits
+from hasim.lab.model.kill_and_move_targets import list_movable
+from hasim.lab.widgets.base import PANEL_STYLE, update_traits
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.scheduler.scores import ScoreCause
 from hasim.session import Session
-from hasim.views.palette import LIGHT
+from hasim.tools.equivalents.verbs import CRM, PCS
+from hasim.views import resource_hierarchy
+from hasim.views.palette import THEME
 
 BREAKDOWN_STYLE = (
-    f"flex:1 1 320px;min-width:0;border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;"
-    f"padding:4px 10px;background:{LIGHT.background}"
+    f"flex:1 1 320px;min-width:0;border:1px solid {THEME.divider};border-left:5px solid {{edge}};border-radius:4px;"
+    f"padding:4px 10px;background:{THEME.background}"
 )
 LINE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px"
-ORIGIN = f"font-size:12px;color:{LIGHT.muted};overflow-wrap:anywhere"
+ORIGIN = f"font-size:12px;color:{THEME.muted};overflow-wrap:anywhere"
 NEVER = 2 * INFINITY
 """The sort key for nodes that were not considered, which places them behind every score."""
-CHOSEN, OTHER = LIGHT.ok, LIGHT.muted
+CHOSEN, OTHER = THEME.ok, THEME.muted
 
 
 class ExplanationPanel:
-    """A resource to select, and the reasons why it runs where it does."""
+    """Explains the selected resource, or the resource or node that was asked about."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
-        self._picker = widgets.Dropdown(options=[], layout=widgets.Layout(width="12em", margin="2px"))
-        self._picker.add_class("hasim-why-resource")
-        self._picker.observe(lambda _: self._show(), "value")
         self._answer = widgets.HTML()
-        self._changing = False
-        self._ways = RemedyPicker(controller, lang)
-        row = widgets.HBox([create_label(translate("panel.resource", lang)), self._picker])
-        self.widget = widgets.VBox([row, self._answer, self._ways.widget])
-
-    def ask(self, resource: str) -> None:
-        """Select a resource (of a clone: its first instance); an unknown one is ignored."""
-        names = [name for name in self._picker.options if name.partition(":")[0] == resource or name == resource]
-        if names:
-            self._picker.value = names[0]
+        self._remedies = RemedyPicker(controller, lang)
+        self.widget = widgets.VBox([self._answer, self._remedies.widget])
 
     def refresh(self) -> None:
-        """Update the list of resources and the answer."""
-        session = self._controller.session
-        cib, now, where = session.cib(), int(session.timestamp()), get_timezone(session.world.timezone)
-        self._changing = True
-        try:
-            set_options(self._picker, tuple(list_primitives(cib, now, zone=where)) if cib is not None else ())
-        finally:
-            self._changing = False
-        self._show()
-
-    def _show(self) -> None:
-        if not self._changing:
-            update_traits(self._answer, value=render_answer(self._controller.session, self._picker.value, self._lang))
-            self._ways.set_resource(self._picker.value)
+        """Update the explanation."""
+        controller, session = self._controller, self._controller.session
+        name = controller.explained
+        if name not in session.machines and name.partition(":")[0] not in list_movable(session):
+            name = controller.selected
+        update_traits(self._answer, value=render_answer(session, name or None, self._lang, controller.tools))
+        primitive = _find_primitive(session, name)
+        update_traits(self._remedies.widget.layout, display=None if primitive else "none")
+        self._remedies.set_resource(primitive)
 
 
-def render_answer(session: Session, resource: str | None, lang: str) -> str:
-    """Render the explanation, evidence, remedies and scores of a resource."""
+def _find_primitive(session: Session, name: str) -> str | None:
+    """Return the instance whose scores stand for a resource, such as the first member of a group; None for a node."""
+    cib = session.cib()
+    if cib is None:
+        return None
+    members = [
+        primitive.id
+        for primitive in resource_hierarchy.list_primitives(cib)
+        if name in (element.id for element in primitive.lineage)
+    ]
+    instances = list_primitives(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone))
+    return next((instance for instance in instances if instance == name or instance.partition(":")[0] in members), None)
+
+
+def render_answer(session: Session, name: str | None, lang: str, tools: str = CRM) -> str:
+    """Render the cause, evidence, remedies and scores of a resource or node, with commands for `tools`."""
     cib = session.cib()
     if cib is None:
         return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
-    if resource is None:
+    if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
-    origins, explanation = StatementIndex(cib), session.why(resource, lang=lang)
-    scores = compare_scores(cib, int(session.timestamp()), resource, zone=get_timezone(session.world.timezone))
-    seen_by = next(name for name in session.nodes if session.view(name) is not None)
-    shown = [_render_evidence(line, origins, lang) for line in explanation.evidence]
+    origins, explanation = StatementIndex(cib), session.why(name, lang=lang)
     parts = [
-        f'<p class="hasim-why-sentence" style="margin:2px 0 6px">{escape(explanation.cause)}</p>',
+        f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
         *(f"<p>{escape(note)}</p>" for note in explanation.notes),
-        _render_list("answer.evidence", shown, lang),
-        _render_list("answer.remedies", [_render_remedy(remedy, lang) for remedy in explanation.remedies], lang),
-        _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem),
-        f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=seen_by))}</div>',
+        _render_list("answer.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang),
+        _render_list("answer.remedies", [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies], lang),
     ]
+    if primitive := _find_primitive(session, name):
+        scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
+        parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
+    seen_by = next(node for node in session.nodes if session.view(node) is not None)
+    parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=seen_by))}</div>')
     return _wrap("".join(parts), lang)
 
 
@@ -94,10 +95,10 @@ def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
     return _render_origin(line, origins, lang) if line in origins.statements else escape(line)
 
 
-def _render_remedy(remedy: Remedy, lang: str) -> str:
+def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     """A remedy as HTML: what to do, its commands, and its side effects."""
     typed = "".join(
-        f'<div style="{LINE}">{escape(line)}</div>' for line in dict.fromkeys((*remedy.commands, *remedy.pcs))
+        f'<div style="{LINE}">{escape(line)}</div>' for line in (remedy.pcs if tools == PCS else remedy.commands)
     )
     effects = format_list([each.describe(lang) for each in remedy.effects], lang)
     besides = (
@@ -160,7 +161,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
         return ""
     said = escape(translate("panel.why.from", lang, line=statement))
     rows = "\n".join(
-        f'<mark style="background:{LIGHT.warning_surface};color:{LIGHT.text}">{_highlight(text, word)}</mark>'
+        f'<mark style="background:{THEME.warning_surface};color:{THEME.text}">{_highlight(text, word)}</mark>'
         if here
         else escape(text)
         for text, here in origins.get_context(statement)

@@ -13,20 +13,20 @@ from hasim.linux.machine import Machine
 from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import find_last_group
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 MAX_LINES = 300
 """The greatest number of lines that are shown; the oldest are left out."""
 FOLDER = "/var/log/"
 JOURNAL = ""
 SCREEN = (
-    f"background:{LIGHT.surface};color:{LIGHT.text};border:1px solid {LIGHT.divider};border-radius:4px;"
+    f"background:{THEME.surface};color:{THEME.text};border:1px solid {THEME.divider};border-radius:4px;"
     f"margin:2px 0;padding:4px 0;"
     "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12px;line-height:1.35;"
-    "max-height:320px;overflow:auto"
+    "flex:1 1 0;min-height:4em;overflow:auto"
 )
 OLD = "padding:0 8px 0 calc(8px + 1.5ch);white-space:pre-wrap;overflow-wrap:anywhere"
-NEW = f"padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;background:{LIGHT.accent_surface}"
+NEW = f"padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;background:{THEME.accent_surface}"
 
 
 class LogsPanel:
@@ -35,21 +35,21 @@ class LogsPanel:
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
         nodes = controller.session.nodes
-        self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="8em", margin="2px"))
-        self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="18em", margin="2px"))
-        self._text = widgets.Text(layout=widgets.Layout(width="12em", margin="2px"), continuous_update=False)
+        self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="6em", margin="2px"))
+        self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="12em", margin="2px"))
+        self._text = widgets.Text(layout=widgets.Layout(width="7em", margin="2px"), continuous_update=False)
         follow = translate("panel.logs.follow", lang)
         self._follow = widgets.Checkbox(
             value=True, description=follow, indent=False, layout=widgets.Layout(width="auto")
         )
         for key, made in {"node": self._node, "file": self._file, "text": self._text, "follow": self._follow}.items():
             made.add_class(f"hasim-logs-{key}")
-        self._shown = ClickableHtml()
+        self._shown = ClickableHtml().add_class("hasim-logs-box")
         for made in (self._node, self._file, self._text, self._follow):
             made.observe(lambda _: self._show(), "value")
         words = {"terminal.node": self._node, "logs": self._file, "events.text": self._text}
         row = [add_description(translate(f"panel.{key}", lang), made) for key, made in words.items()]
-        self.widget = widgets.VBox([widgets.HBox([*row, self._follow]), self._shown])
+        self.widget = widgets.VBox([widgets.HBox([*row, self._follow]), self._shown]).add_class("hasim-fill")
 
     def refresh(self) -> None:
         """Update the list of logs and the lines, unless the learner has switched that off."""

@@ -1,111 +1,130 @@
-"""The panel that shows one plot of the session and offers it for download."""
+"""The Plots tab: one matplotlib figure of the session, which can be saved."""
 
-import base64
+from __future__ import annotations
+
 from functools import partial
-from html import escape
-from typing import Final
+from typing import TYPE_CHECKING, Any, Final
 
+import anywidget
 import ipywidgets as widgets
+import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
-from hasim.pacemaker import World
+from hasim.lab.model.errors import report_error
+from hasim.lab.notebook import CELL
+from hasim.lab.widgets.base import STATIC, ObservingView, create_button, set_disabled, set_options, update_traits
 from hasim.pacemaker.records import TransitionRecord
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.rendering import RenderedPlot, render_plot
-from hasim.session import Session
+from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, RenderedPlot, encode_figure, open_figure, render_plot
+from hasim.views.palette import DARK, LIGHT, Palette
 
-CACHE_SIZE: Final = 24
-"""The greatest number of pictures that are cached, for going back and forth in time."""
-LARGE: Final = 1.6
-KINDS: Final = ("png", "svg")
+if TYPE_CHECKING:
+    from hasim.session import Session
+
+TIMELINES: Final = "timelines"
+"""The default plot, placement above fail counts. Unlike the others, it is drawn to fit the tab."""
+FILE_FORMATS: Final = ("png", "svg")
+SAVED_SIZE: Final = (8.0, 4.0)
+"""The size of the default plot in a file, in inches."""
 
 
-class PlotsPanel:
-    """A list of figures, the selected one, and buttons to save it."""
+class PlotWidget(anywidget.AnyWidget):
+    """Requests an image for its size and theme after `revision` changes, unless it is hidden."""
 
-    def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self._drawn: dict[tuple[int, str, int | None, bool], tuple[World, str]] = {}
-        names = tuple((translate(f"picture.name.{name}", lang), name) for name in PLOT_KINDS)
-        self._picker = widgets.Dropdown(
-            options=names, value="history", layout=widgets.Layout(width="17em", margin="2px")
-        )
-        self._number = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px", display="none"))
-        self._large = widgets.Checkbox(description=translate("panel.pictures.large", lang), indent=False)
-        self._large.layout = widgets.Layout(width="auto", margin="2px 8px")
-        self._link, self._picture = widgets.HTML(), widgets.HTML()
-        for control, kind in ((self._picker, "choice"), (self._number, "transition"), (self._large, "large")):
-            control.add_class(f"hasim-picture-{kind}")
-            control.observe(lambda _: self._show(), "value")
-        self._saves = saves = [
-            create_button(translate(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS
+    _esm = STATIC / "plot_panel.js"
+    revision = traitlets.Int().tag(sync=True)
+
+
+class PlotsPanel(ObservingView):
+    """Plots the last state whose result is not hidden."""
+
+    def __init__(self, controller: BoardController) -> None:
+        super().__init__(controller)
+        lang = controller.lang
+        self._source = (controller.session, controller.session.fork())
+        self.plot = PlotWidget().add_class("hasim-plot")
+        self.plot.on_msg(lambda _, content, __: self._send_plot(content["plot"]))
+        kinds = [(translate(f"picture.name.{kind}", lang), kind) for kind in (TIMELINES, *PLOT_KINDS)]
+        self._kind = widgets.Dropdown(options=kinds, description=translate("panel.pictures.choice", lang))
+        self._kind.add_class("hasim-plot-kind").add_class("hasim-unlabeled")
+        self._transition = widgets.Dropdown(description=translate("picture.name.transition", lang))
+        self._transition.add_class("hasim-plot-transition").add_class("hasim-unlabeled")
+        for dropdown in (self._kind, self._transition):
+            dropdown.observe(lambda _: self._invalidate(), "value")
+        self._save_buttons = [
+            create_button(name.upper(), partial(self._save, name), icon="download").add_class(f"hasim-plot-{name}")
+            for name in FILE_FORMATS
         ]
-        for control, kind in zip(saves, KINDS, strict=True):
-            control.add_class(f"hasim-picture-{kind}")
-        self._changing = False
-        words = create_label(translate("panel.pictures.choice", lang))
-        row = widgets.HBox([words, self._picker, self._number, self._large, *saves, self._link])
-        row.layout = widgets.Layout(flex_flow="row wrap", align_items="center")
-        self.widget = widgets.VBox([row, self._picture])
+        row = widgets.HBox([self._kind, self._transition, *self._save_buttons]).add_class("hasim-plot-controls")
+        self.widget = widgets.VBox([row, self.plot]).add_class("hasim-fill")
+        self._invalidate()
 
-    def choose(self, name: str) -> None:
-        """Show the picture of that name. Raises KeyError for an unknown one."""
-        if name not in PLOT_KINDS:
-            raise KeyError(name)
-        self._picker.value = name
+    @property
+    def _session(self) -> Session:
+        """The state to plot. The session is preferred to its snapshot, because it caches the timeline."""
+        session, snapshot = self._source
+        return session if session.world is snapshot.world else snapshot
 
     def refresh(self) -> None:
-        """Redraw the selected plot from the session."""
-        self._changing = True
+        """Take a snapshot of the session if it has changed and its result may be shown."""
+        session = self._controller.session
+        if not self._controller.hidden and session.world is not self._source[1].world:
+            self._source = (session, session.fork())
+            self._invalidate()
+
+    def _invalidate(self) -> None:
+        lang, is_transition = self._controller.lang, self._kind.value == "transition"
+        if is_transition:
+            set_options(self._transition, list_transitions(self._session, lang))
+        update_traits(self._transition.layout, display=None if is_transition else "none")
+        status = get_plot_status(lang)
+        for button, name in zip(self._save_buttons, FILE_FORMATS, strict=True):
+            set_disabled(button, status, tip=translate(f"panel.pictures.{name}", lang))
+        call_when_loaded(self._invalidate)
+        self.plot.revision += 1
+
+    def _send_plot(self, request: dict[str, Any]) -> None:
+        """Reply with the image, the reason why there is none, or a request to ask again."""
+        reply: dict[str, object]
+        with RENDER_LOCK:
+            if CELL.is_running or request["revision"] != self.plot.revision:
+                reply = {"retry": True}
+            elif status := get_plot_status(self._controller.lang):
+                reply = {"status": status}
+            else:
+                reply = self._create_reply(request)
+        self.plot.send({"plot": request, **reply})
+
+    def _create_reply(self, request: dict[str, Any]) -> dict[str, object]:
+        size = (request["width"] / CSS_DPI, request["height"] / CSS_DPI)
         try:
-            set_options(self._number, list_transitions(self._controller.session, self._lang))
-        finally:
-            self._changing = False
-        self._show()
+            plot = self._render(size, DARK if request["dark"] else LIGHT, "png", request["ratio"])
+        except Exception as error:  # Otherwise the previous image would pass for the current one.
+            return {"status": translate("report.failed", self._controller.lang, error=report_error(error))}
+        return {
+            "src": plot.to_uri(),
+            "alt": plot.alt_text,
+            "width": None if self._kind.value == TIMELINES else plot.width,
+        }
 
-    def _show(self) -> None:
-        if self._changing:
-            return
-        update_traits(self._number.layout, display=None if self._picker.value == "transition" else "none")
-        update_traits(self._link, value="")
-        status = get_plot_status(self._lang)
-        call_when_loaded(self._show)
-        for save in self._saves:
-            update_traits(save, disabled=bool(status))
-        style = f'class="hasim-picture" lang="{self._lang}" style="{PANEL_STYLE};overflow-x:auto"'
-        update_traits(self._picture, value=f"<div {style}>{escape(status) or self._get_html()}</div>")
+    def _render(self, size: tuple[float, float], palette: Palette, file_format: str, ratio: float) -> RenderedPlot:
+        from hasim.plotting.overview import plot_timelines
 
-    def _asked(self) -> tuple[str, int | None]:
-        """The name of the selected picture, and the number of the transition that it shows, if any."""
-        name = str(self._picker.value)
-        return name, self._number.value if name == "transition" else None
-
-    def _get_html(self) -> str:
-        name, number = self._asked()
-        session, large = self._controller.session, bool(self._large.value)
-        key = (id(session.world), name, number, large)
-        if key not in self._drawn:
-            text = self._render("png").to_html(LARGE if large else 1)
-            self._drawn[key] = (session.world, text)
-            while len(self._drawn) > CACHE_SIZE:
-                del self._drawn[next(iter(self._drawn))]
-        return self._drawn[key][1]
-
-    def _keep(self, kind: str) -> None:
-        """Offer the picture as a file."""
-        plot, name = self._render(kind), f"hasim-{self._picker.value}-{self._controller.session.time:.0f}s.{kind}"
-        self._link.value = _render_download_link(plot.data, name, plot.mime_type)
-
-    def _render(self, file_format: str) -> RenderedPlot:
-        kind, number = self._asked()
-        args = () if number is None else (number,)
-        ratio = 2 * LARGE if self._large.value else 2
+        kind, lang = self._kind.value, self._controller.lang
+        if kind == TIMELINES:
+            with open_figure(size, palette) as figure:
+                plot_timelines(self._session.timeline(), figure=figure, lang=lang, recent=True)
+                return encode_figure(figure, file_format, ratio)
+        args = (self._transition.value,) if kind == "transition" and self._transition.value is not None else ()
         return render_plot(
-            kind, self._controller.session, *args, lang=self._lang, file_format=file_format, pixel_ratio=ratio
+            kind, self._session, *args, lang=lang, file_format=file_format, pixel_ratio=ratio, palette=palette
         )
+
+    def _save(self, file_format: str) -> None:
+        name = f"hasim-{self._kind.value}-{self._session.time:.0f}s.{file_format}"
+        self.plot.send({"download": name, "src": self._render(SAVED_SIZE, LIGHT, file_format, 2).to_uri()})
 
 
 def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
@@ -119,9 +138,3 @@ def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None
             label = translate("transition.title.past", lang, number=number, time=round(record.time / 1000))
             options.append((label, number))
     return tuple(options)
-
-
-def _render_download_link(data: bytes, name: str, kind: str) -> str:
-    """A link that saves `data` as a file; it contains the data, so no server is needed."""
-    text = base64.b64encode(data).decode()
-    return f'<a class="hasim-download" download="{escape(name)}" href="data:{kind};base64,{text}">{escape(name)}</a>'

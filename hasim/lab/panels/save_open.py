@@ -169,4 +169,3 @@ class ImportConfigPanel:
         controller.open(
             config.create_session(self._lang), imported_config=config, note=translate("own.opened", self._lang)
         )
-        controller.panel = "own"

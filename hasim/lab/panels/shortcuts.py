@@ -9,6 +9,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
+from hasim.lab.panels.tabs import TABS
 from hasim.lab.widgets.base import PANEL_STYLE
 
 
@@ -22,29 +23,24 @@ class KeyboardShortcut:
 
 
 PANEL_KEYS: Final[Mapping[str, str]] = {
-    "w": "why",
-    "t": "travel",
-    "c": "compare",
-    "g": "predict",
-    "o": "operate",
-    "f": "configure",
-    "k": "faults",
-    "i": "pictures",
+    "i": "plots",
     "m": "terminal",
+    "w": "why",
+    "f": "configuration",
+    "t": "inputs",
     "e": "events",
     "j": "logs",
-    "d": "files",
-    "y": "teach",
+    "c": "compare",
     "?": "keys",
 }
 """The key of each panel that has one."""
 SEARCH_KEY: Final = "x"
 DIGITS: Final = "123456789"
-"""The keys that open the context menus of the nodes. BoardView handles these and `SEARCH_KEY`."""
+"""The keys that open the context menus of the nodes. BoardView handles these, `PANEL_KEYS` and `SEARCH_KEY`."""
 
 
 def _toggle(name: str) -> Callable[[BoardController], None]:
-    return lambda controller: setattr(controller, name, not getattr(controller, name))
+    return lambda controller: controller.toggle(name)
 
 
 SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
@@ -75,13 +71,9 @@ HANDLED_KEYS: Final = (*(key for each in SHORTCUTS for key in each.keys), *PANEL
 
 def handle_key(controller: BoardController, key: str) -> None:
     """Run the shortcut for a key. Other keys are ignored."""
-    if key in PANEL_KEYS:
-        panel = PANEL_KEYS[key]
-        controller.panel = "" if controller.panel == panel else panel
-    else:
-        for shortcut in SHORTCUTS:
-            if key in shortcut.keys and shortcut.action:
-                shortcut.action(controller)
+    for shortcut in SHORTCUTS:
+        if key in shortcut.keys and shortcut.action:
+            shortcut.action(controller)
 
 
 class ShortcutsPanel:
@@ -90,7 +82,12 @@ class ShortcutsPanel:
     def __init__(self, _: BoardController, lang: str) -> None:
         rows = [(" ".join(shortcut.keys), translate(shortcut.message, lang)) for shortcut in SHORTCUTS]
         rows += [
-            (key, translate("key.panel", lang, panel=translate(f"panel.{panel}", lang)))
+            (
+                key,
+                translate(
+                    "key.panel", lang, panel=translate(f"tab.{panel}" if panel in TABS else f"panel.{panel}", lang)
+                ),
+            )
             for key, panel in PANEL_KEYS.items()
         ]
         rows += [("1 … 9", translate("key.node", lang)), ("Tab, Enter", translate("key.tab", lang))]

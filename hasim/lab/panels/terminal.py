@@ -149,5 +149,5 @@ class TerminalPanel:
         self.panes[0].wants_focus = True
 
     def _on_tick(self, _: object) -> None:
-        if self._controller.panel == "terminal" and not self._controller.hidden:
+        if self._controller.tab == "terminal" and not self._controller.hidden:
             self.refresh()

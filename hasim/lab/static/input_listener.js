@@ -4,14 +4,12 @@
 const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
 const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
-const MENU_STYLE = `position:fixed;z-index:10000;background:var(--hasim-background);color:var(--hasim-text);border:2px solid var(--hasim-accent);border-radius:6px;
-  padding:4px;box-shadow:0 3px 12px rgba(0,0,0,.3);max-height:70vh;overflow:auto;line-height:1.3;
-  font-family:sans-serif`;
-const ITEM_STYLE = `display:block;width:100%;text-align:left;border:0;border-radius:4px;background:var(--hasim-background);color:var(--hasim-text);
-  padding:5px 10px;cursor:pointer;font:inherit`;
+const OVERFLOW = "overflow"; // stands for the toolbar's menu button where a selection is expected
+const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab]";
 
 /** Use the preceding text as the ARIA label of every unlabeled form field. */
 function labelFields(root) {
+  root.querySelector(".hasim-act-more")?.setAttribute("aria-haspopup", "menu");
   for (const field of root.querySelectorAll("select, textarea, input:not([type=hidden]), [role=slider]")) {
     const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
     if (field.hasAttribute("aria-label") || field.hasAttribute("aria-labelledby") || labels.length) continue;
@@ -60,7 +58,9 @@ function initialize({ model }) {
   let framesToWatch = 0; // animation frames during which a lost focus is restored
 
   const findView = () => [...document.querySelectorAll(viewSelector)].find((view) => view.offsetParent !== null);
-  const findElement = (selection) => findView()?.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
+  const findElement = (selection) => selection === OVERFLOW
+    ? findView()?.closest(".hasim-controls").querySelector(".hasim-act-more")
+    : findView()?.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
   const getTarget = (event) => (event.target instanceof Element ? event.target : null);
   const consume = (event) => { event.preventDefault(); event.stopImmediatePropagation(); };
 
@@ -84,23 +84,22 @@ function initialize({ model }) {
     box.setAttribute("role", "menu");
     box.setAttribute("aria-label", title);
     box.lang = lang;
-    box.style.cssText = `${MENU_STYLE};font-size:${model.get("large") ? 22 : 14}px`;
+    box.classList.toggle("hasim-menu-large", model.get("large"));
     const heading = document.createElement("div");
-    heading.style.cssText = "font-weight:bold;padding:2px 10px 4px";
     heading.setAttribute("role", "presentation");
     heading.textContent = title;
-    box.append(heading);
-    for (const [key, label] of items) {
+    if (selection !== OVERFLOW) box.append(heading);
+    for (const [key, label, disabledReason, checked] of items) {
       const item = document.createElement("button");
       item.type = "button";
-      item.setAttribute("role", "menuitem");
-      item.style.cssText = ITEM_STYLE;
+      item.setAttribute("role", checked === null ? "menuitem" : "menuitemcheckbox");
+      if (checked !== null) item.setAttribute("aria-checked", checked);
+      if (disabledReason) item.setAttribute("aria-disabled", "true");
       item.dataset.hasimMenuItem = key;
       item.textContent = label;
-      item.addEventListener("focus", () => { item.style.background = "var(--hasim-accent-surface)"; });
-      item.addEventListener("blur", () => { item.style.background = "var(--hasim-background)"; });
+      if (disabledReason) item.append(Object.assign(document.createElement("small"), { textContent: disabledReason }));
       item.addEventListener("mouseenter", () => item.focus());
-      item.addEventListener("click", () => { closeMenu(true); model.send({ item: key, selection }); });
+      if (!disabledReason) item.addEventListener("click", () => { closeMenu(true); model.send({ item: key, selection }); });
       box.append(item);
     }
     document.body.append(box);
@@ -144,7 +143,7 @@ function initialize({ model }) {
       return model.send({ selection: selectable.dataset.hasimSelection });
     }
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
-    if (target.closest("[role=slider]") && event.key.startsWith("Arrow")) return;
+    if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
     if (target.closest(".hs-events[open]") || (event.key === " " && target.closest(".hs-events"))) return; // see caption.js
     consume(event);
@@ -153,7 +152,9 @@ function initialize({ model }) {
 
   function onClick(event) {
     const target = getTarget(event);
+    const wasOpen = menu?.selection;
     if (menu && !menu.box.contains(target)) closeMenu(false);
+    if (target?.closest(`.hasim-${board} .hasim-act-more`) && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
     const clicked = target?.closest(CLICKABLE);
     if (clicked?.closest(viewSelector))
       model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
@@ -172,8 +173,8 @@ function initialize({ model }) {
   /** Restore the focus, which is lost when the diagram is replaced or a button is disabled. */
   function keepFocus() {
     const active = document.activeElement;
-    const isDisabled = active?.disabled && active.closest(boardSelector);
-    if (isDisabled || (focused !== null && (!active || active === document.body))) focus(focused || "");
+    const isUnusable = (active?.disabled || active?.offsetParent === null) && active.closest(boardSelector);
+    if (isUnusable || (focused !== null && (!active || active === document.body))) focus(focused || "");
     framesToWatch -= 1;
     if (framesToWatch > 0) requestAnimationFrame(keepFocus);
   }
@@ -184,14 +185,7 @@ function initialize({ model }) {
     if (isIdle) requestAnimationFrame(keepFocus);
   }
 
-  function reveal({ reveal: selector, docked_only: dockedOnly }) {
-    const matches = [...document.querySelectorAll(`.hasim-controls.hasim-${board} ${selector}`)];
-    const visible = matches.find((element) => element.offsetParent && (!dockedOnly || element.closest(".hasim-docked")));
-    if (!model.get("large")) visible?.scrollIntoView({ block: "start" });
-  }
-
   function onMessage(message) {
-    if (message.reveal) requestAnimationFrame(() => reveal(message));
     if (message.menu) openMenu(message.menu);
     if (message.done) watchFocus();
   }

@@ -13,18 +13,15 @@ import traitlets
 from traitlets import HasTraits
 
 from hasim.lab.model.controller import BoardController
-from hasim.views.palette import LIGHT, PALETTE_CSS
+from hasim.views.palette import PALETTE_CSS, THEME
 
 ClickHandler = Callable[[], None]
 
 STATIC = Path(__file__).parents[1] / "static"
 COMPACT_LAYOUT = {"width": "auto", "margin": "2px"}
-PANEL_STYLE = (
-    f"background:{LIGHT.background};color:{LIGHT.text};padding:6px 8px;font-family:sans-serif;"
-    f"font-size:14px;line-height:1.45"
-)
+PANEL_STYLE = f"background:{THEME.background};color:{THEME.text};padding:4px 6px;font-size:13px;line-height:1.45"
 ALERT_STYLE = (
-    f"background:{LIGHT.error_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.error};"
+    f"background:{THEME.error_surface};color:{THEME.text};border-left:4px solid {THEME.error};"
     f"margin:4px 0;padding:4px 10px"
 )
 
@@ -81,6 +78,11 @@ def update_traits(widget: widgets.Widget, **traits: object) -> None:
     for name, value in traits.items():
         if getattr(widget, name) != value:
             setattr(widget, name, value)
+
+
+def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
+    """Disable a control and show `reason` as its tooltip or, if `reason` is empty, enable it and show `tip`."""
+    update_traits(widget, disabled=bool(reason), tooltip=reason or tip)
 
 
 def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:

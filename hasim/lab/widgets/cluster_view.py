@@ -6,30 +6,21 @@ import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
-from typing import TYPE_CHECKING, Any
 
 import anywidget
 import traitlets
 
-from hasim.i18n import translate
-from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import load_css
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
-from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, encode_figure, open_figure
 from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
 from hasim.views.animation.serialize import describe_outage
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.palette import DARK, LIGHT
 from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
-
-if TYPE_CHECKING:
-    from hasim.session.timeline import Timeline
 
 SEND_DELAY = 0.002
 """Seconds to sleep so that the kernel's I/O thread sends the first frame before the step continues."""
@@ -41,9 +32,6 @@ class ClusterWidget(anywidget.AnyWidget):
     `view_data` holds the serialized `frames`, their `summary` and its `translation` into a second language. `number`
     stays the same while an `incomplete` animation grows. With `skip_animation`, the last frame is shown at once.
     `placeholder` replaces the diagram, and `question` the caption. `moved` maps instance keys to their previous node.
-
-    `plot` is the revision of `timeline`. The page requests the image for its own size and theme once the frames are
-    displayed, so rendering never delays them and is skipped for views that nobody sees.
     """
 
     _esm = CLUSTER_VIEW_SCRIPT
@@ -55,55 +43,7 @@ class ClusterWidget(anywidget.AnyWidget):
         super().__init__(board=board)
         self.animation = ClusterAnimation(())
         """The current animation, kept for export."""
-        self._source: tuple[Session, Session] | None = None
-        self.on_msg(self._handle_message)
-
-    def set_plot_source(self, session: Session | None) -> None:
-        """Plot the session as it is now. Later steps stay out of the plot while their outcome is hidden."""
-        self._source = (session, session.fork()) if session is not None else None
-
-    @property
-    def timeline(self) -> Timeline | None:
-        """The history up to the last frame, sampled only when the page asks for the plot."""
-        if self._source is None:
-            return None
-        session, snapshot = self._source
-        # Prefer the session, which keeps the samples for the next step.
-        return (session if session.world is snapshot.world else snapshot).timeline()
-
-    def _handle_message(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
-        if "plot" in content:
-            self._send_plot(content["plot"])
-        else:
-            self._send_animation()
-
-    def _send_plot(self, request: dict[str, Any]) -> None:
-        """Reply with the image, the reason why there is none, or a request to ask again."""
-        reply: dict[str, object]
-        with RENDER_LOCK:
-            if CELL.is_running or request["revision"] != self.view_data["plot"]:
-                reply = {"retry": True}
-            elif (status := get_plot_status(self.view_data["lang"])) or self.timeline is None:
-                call_when_loaded(self._invalidate_plot)
-                reply = {"status": status}
-            else:
-                reply = self._render_plot(self.timeline, request)
-        self.send({"plot": request, **reply})
-
-    def _render_plot(self, timeline: Timeline, request: dict[str, Any]) -> dict[str, object]:
-        from hasim.plotting.overview import plot_timelines
-
-        size, lang = (request["width"] / CSS_DPI, request["height"] / CSS_DPI), self.view_data["lang"]
-        try:
-            with open_figure(size, DARK if request["dark"] else LIGHT) as figure:
-                plot_timelines(timeline, figure=figure, lang=lang, recent=True)
-                plot = encode_figure(figure, pixel_ratio=request["ratio"])
-        except Exception as error:  # Otherwise the previous image would pass for the current one.
-            return {"status": translate("report.failed", lang, error=report_error(error))}
-        return {"src": plot.to_uri(), "alt": plot.alt_text}
-
-    def _invalidate_plot(self) -> None:
-        self.send({"invalidate": True})
+        self.on_msg(lambda *_: self._send_animation())
 
     def _send_animation(self) -> None:
         """Send the animation to the page as an SVG file to download."""
@@ -242,11 +182,8 @@ class ClusterAnimator:
             "question": "",
             "moved": moved or {},
             "translation": also,
-            "plot": self._widget.view_data.get("plot", 0) + 1,
             "labels": get_labels(self.lang) | ({"hint": outage_hint} if outage_hint else {}),
         }
-        if not more:
-            self._widget.set_plot_source(None if veil else session)
 
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:

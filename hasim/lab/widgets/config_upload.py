@@ -12,9 +12,9 @@ from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label, update_traits
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
-CELL = f"border:1px solid {LIGHT.divider};padding:3px 8px;text-align:left;vertical-align:top"
+CELL = f"border:1px solid {THEME.divider};padding:3px 8px;text-align:left;vertical-align:top"
 
 MAX_CAUSES = 5
 """The maximum number of stopped resources to explain, because each explanation is slow."""

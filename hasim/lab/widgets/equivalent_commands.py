@@ -2,17 +2,18 @@
 
 import json
 from collections.abc import Iterable
+from html import escape
 from typing import Any
 
 import anywidget
+import ipywidgets as widgets
 import traitlets
 
 from hasim.cib import Cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import find_variable_name
-from hasim.lab.widgets.base import STATIC, load_css, update_traits
+from hasim.lab.widgets.base import STATIC, create_label, load_css, update_traits
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_node_cib
@@ -85,25 +86,19 @@ class CommandList(anywidget.AnyWidget):
         update_traits(self, lines=rows)
 
 
-class EquivalentCommandsBar:
+class EquivalentCommandsPanel:
     """The last command in crm, pcs and low-level syntax."""
 
-    def __init__(self, controller: BoardController) -> None:
-        self._controller = controller
-        self.widget = CommandList(controller.lang)
-        self.widget.add_class("hasim-equivalents")
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang = controller, lang
+        self._label = create_label("")
+        self.commands = CommandList(lang).add_class("hasim-equivalents")
+        self.widget = widgets.VBox([self._label, self.commands])
 
     def refresh(self) -> None:
-        """Show the equivalents of the last command, unless they would reveal a hidden result."""
-        try:
-            session = self._controller.session
-            commands: ToolCommands = (
-                ()
-                if self._controller.hidden
-                else find_last_equivalents(session, find_variable_name(session, "session"))
-            )
-        except Exception as error:
-            report_error(error)
-            commands = ()
-        self.widget.show(commands)
-        update_traits(self.widget.layout, display=None if commands else "none")
+        """Show the equivalents of the last command."""
+        session = self._controller.session
+        commands = find_last_equivalents(session, find_variable_name(session, "session"))
+        self.commands.show(commands)
+        label = translate("panel.commands.last" if commands else "panel.commands.none", self._lang)
+        update_traits(self._label, value=escape(label))

@@ -6,6 +6,7 @@ from typing import Any
 import anywidget
 import traitlets
 
+from hasim.lab.model.context_menu import MenuItem
 from hasim.lab.widgets.base import STATIC, load_css
 
 SCRIPT = STATIC.joinpath("input_listener.js").read_text(encoding="utf-8")
@@ -25,19 +26,14 @@ class InputListener(anywidget.AnyWidget):
     def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:
         """`on_input` receives {"selection": ...}, {"selection": ..., "item": ...} or {"key": ...}."""
         super().__init__(board=board, known_keys=list(keys))
-        self.layout.height = "0px"
+        self.layout.height = self.layout.margin = "0px"
         self.on_msg(lambda _, content, __: self._handle_message(on_input, content))
 
     def _handle_message(self, on_input: Callable[[dict[str, str]], None], content: Any) -> None:
         on_input({str(name): str(value) for name, value in dict(content).items()})
         self.send({"done": True})
 
-    def scroll_to(self, selector: str, *, docked_only: bool = False) -> None:
-        """Scroll to a CSS selector within the Board. With `docked_only`, only if the Board is docked."""
-        self.send({"reveal": selector, "docked_only": docked_only})
-
-    def show_menu(self, selection: str, title: str, items: Sequence[tuple[str, str]], lang: str) -> None:
-        """Open a menu of (key, label) items next to a selection."""
-        self.send(
-            {"menu": {"selection": selection, "title": title, "items": [list(item) for item in items], "lang": lang}}
-        )
+    def show_menu(self, selection: str, title: str, items: Sequence[MenuItem], lang: str) -> None:
+        """Open a menu next to a selection."""
+        rows = [[item.key, item.label, item.disabled_reason, item.checked] for item in items]
+        self.send({"menu": {"selection": selection, "title": title, "items": rows, "lang": lang}})

@@ -1,7 +1,8 @@
-"""The toolbar button that searches for outages, and the replay of a finding on a temporary branch."""
+"""The panel that searches for outages, and the replay of a finding on a temporary branch."""
 
 from __future__ import annotations
 
+from html import escape
 from itertools import count
 from typing import TYPE_CHECKING
 
@@ -9,7 +10,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import ObservingView, create_button, dispose, update_traits
+from hasim.lab.widgets.base import create_button, create_label, dispose, set_disabled, update_traits
 
 if TYPE_CHECKING:
     from hasim.analysis import OutageFinding
@@ -17,11 +18,11 @@ if TYPE_CHECKING:
     from hasim.lab.widgets.search_results import SearchResultsBox
 
 
-class OutageSearchControl(ObservingView):
-    """Starts and stops the search. `button` belongs in the toolbar and `widget` holds the results."""
+class OutageSearchPanel:
+    """A button that starts the search, and then its results."""
 
     def __init__(self, controller: BoardController) -> None:
-        super().__init__(controller)
+        self._controller = controller
         self.search: BackgroundSearch | None = None
         self.replay_branch = ""
         """The branch on which a finding is being replayed, or ""."""
@@ -30,13 +31,13 @@ class OutageSearchControl(ObservingView):
         self._home = ""
         self._box: SearchResultsBox | None = None
         self.button = create_button(translate("weak.find", controller.lang), self.toggle, icon="search")
-        self.button.tooltip = translate("weak.find.tip", controller.lang)
         self.button.add_class("hasim-outages-find")
-        self.widget = widgets.VBox(layout=widgets.Layout(display="none"))
-        self.widget.add_class("hasim-outages")
+        self._hint = create_label("")
+        self._start = widgets.VBox([self._hint, self.button])
+        self.widget = widgets.VBox([self._start]).add_class("hasim-outages")
 
     def disable(self) -> None:
-        """Remove the button, for exercises in which the learner must find the outage."""
+        """Disable the search, for exercises in which the learner must find the outage."""
         self.enabled = False
         self.refresh()
 
@@ -66,25 +67,23 @@ class OutageSearchControl(ObservingView):
         if self.search is not None:
             self.search.stop()
         box, self.search, self._box, self.replay_branch = self._box, None, None, ""
-        self.widget.children = ()
+        self.widget.children = (self._start,)
         if box is not None:
             dispose(box.widget)
         self._on_progress()
         self.refresh()
 
     def _on_progress(self) -> None:
-        """Update the button and the results after the search advanced or paused."""
-        busy = self.search is not None and self.search.is_running
-        update_traits(self.button, description=translate("weak.stop" if busy else "weak.find", self._controller.lang))
-        update_traits(self.button, icon="stop" if busy else "search")
+        """Update the results after the search advanced or paused."""
         if self._box is not None:
             self._box.show_progress()
 
     def refresh(self) -> None:
-        """Update the widgets, concealing the findings while results are hidden."""
-        update_traits(self.widget.layout, display="none" if self._box is None or self._controller.hidden else None)
-        update_traits(self.button, disabled=self._controller.hidden)
-        update_traits(self.button.layout, display=None if self.enabled else "none")
+        """Update the button and the results."""
+        lang = self._controller.lang
+        reason = "" if self.enabled else translate("disabled.search", lang)
+        set_disabled(self.button, reason)
+        update_traits(self._hint, value=escape(reason or translate("weak.find.tip", lang)))
         if self.replay_branch not in ("", self._controller.branches.name):
             self.replay_branch = ""
         if self._box is not None:

@@ -13,13 +13,13 @@ from hasim.lab.model.user_actions import UserAction, create_power_action, create
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
 from hasim.session.verbs import require_admin_node
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
 OFFER = (
-    f"border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;margin:4px 0;padding:3px 10px"
+    f"border:1px solid {THEME.divider};border-left:5px solid {{edge}};border-radius:4px;margin:4px 0;padding:3px 10px"
 )
-CHOSEN, OTHER = LIGHT.accent, LIGHT.muted
+CHOSEN, OTHER = THEME.accent, THEME.muted
 
 
 class RemedyPicker:
@@ -135,12 +135,12 @@ def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str) -
 def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str) -> str:
     rows = "".join(
         f'<li>{escape(item.describe(lang))}<div style="{MONO}">{escape(item.crm)}</div>'
-        f'<div style="{MONO};color:{LIGHT.muted}">{escape(item.low)}</div></li>'
+        f'<div style="{MONO};color:{THEME.muted}">{escape(item.low)}</div></li>'
         for item in remedy.changes
     )
     moved = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
     besides = escape(translate("ways.besides", lang, effects=format_list(moved, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
-    body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{LIGHT.muted}">{besides}</div>'
+    body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{besides}</div>'
     return f'<div class="hasim-remedy" style="{style}">{body}</div>'

@@ -17,7 +17,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import translate
 from hasim.lab.model.background_search import BackgroundSearch
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import create_button, dispose, update_traits
+from hasim.lab.widgets.base import create_button, dispose, set_disabled, update_traits
 from hasim.linux.time_formats import to_local_time
 
 
@@ -194,9 +194,8 @@ class SearchResultsBox:
             earlier = translate("weak.earlier", self.lang, clock=clock)
         update_traits(self._state, value=render_search_status(search, self.lang, error, earlier))
         key, icon = ("stop", "stop") if search.is_running else ("go_on", "search")
-        update_traits(
-            self._stop, description=translate(f"weak.{key}", self.lang), icon=icon, disabled=search.is_finished
-        )
+        update_traits(self._stop, description=translate(f"weak.{key}", self.lang), icon=icon)
+        set_disabled(self._stop, translate("disabled.finished", self.lang) if search.is_finished else "")
 
     def _show_findings(self) -> None:
         """Update the rows in place, so that the focused button survives."""

@@ -6,15 +6,15 @@ from difflib import SequenceMatcher
 from html import escape
 from itertools import groupby
 
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 
 CONTEXT = 2
 """The number of unchanged lines that are shown before and after a change."""
 MONOSPACE_STYLE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
 COLOURS = {
-    "+": (LIGHT.accent_surface, LIGHT.accent),
-    "-": (LIGHT.error_surface, LIGHT.error),
-    " ": (LIGHT.background, LIGHT.text),
+    "+": (THEME.accent_surface, THEME.accent),
+    "-": (THEME.error_surface, THEME.error),
+    " ": (THEME.background, THEME.text),
 }
 """Background and text colour of added, removed and unchanged lines; the signs have the same meaning."""
 

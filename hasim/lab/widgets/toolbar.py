@@ -12,47 +12,51 @@ from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import choose_resource, find_kill_node, list_movable
-from hasim.lab.widgets.base import ObservingView, create_button, update_traits
+from hasim.lab.widgets.base import ObservingView, create_button, set_disabled, set_options, update_traits
 from hasim.session import SessionError
 from hasim.session.verbs import read_resources
-from hasim.views.palette import LIGHT
+from hasim.views.palette import THEME
 from hasim.views.session_protocol import find_scheduler_input
 
 
 class Toolbar(ObservingView):
-    """Buttons that kill, clean up or move the selected resource, and that undo the last step."""
+    """Buttons that kill, clean up or move the selected resource, undo, run the clock and open the overflow menu."""
 
-    def __init__(self, controller: BoardController, search_button: widgets.Button) -> None:
+    def __init__(self, controller: BoardController) -> None:
         super().__init__(controller)
         lang = controller.lang
-        layout = widgets.Layout(width="auto", margin="2px")
-        self._resource = widgets.Dropdown(options=[], layout=widgets.Layout(width="8em", margin="2px"))
-        self._resource.observe(lambda _: self._update_buttons(), "value")
-        self._node = widgets.Dropdown(options=list(controller.session.nodes), layout=layout)
+        self._is_refreshing = False
+        self._resource = widgets.Dropdown(description=translate("live.resource", lang)).add_class("hasim-unlabeled")
+        self._resource.observe(self._on_resource_chosen, "value")
+        self._node = widgets.Dropdown(description=translate("live.target", lang)).add_class("hasim-unlabeled")
         self._kill = create_button(translate("live.kill", lang), self._on_kill, style="danger", icon="bolt")
         self._cleanup = create_button(
-            translate("live.cleanup", lang),
-            lambda: controller.call_from_widget(controller.cleanup, self._selected),
-            icon="eraser",
+            translate("live.cleanup", lang), lambda: controller.call_from_widget(controller.cleanup, self._selected)
         )
-        self._move = create_button(translate("live.move", lang), self._on_move, icon="arrow-right")
+        self._move = create_button(translate("live.move", lang), self._on_move)
         self._undo = create_button(translate("board.undo", lang), controller.undo, icon="undo")
-        self._more = widgets.ToggleButton(description=translate("live.more", lang), icon="ellipsis-h", layout=layout)
-        self._more.observe(lambda event: setattr(controller, "expanded", event["new"]), "value")
-        self._observe(controller, "expanded", self.refresh)
-        for control, key in (
-            (self._resource, "resource"), (self._kill, "kill"), (self._cleanup, "cleanup"), (self._move, "move"),
-            (self._node, "target"), (self._undo, "undo"), (self._more, "more"),
-        ):  # fmt: skip
-            control.add_class(f"hasim-act-{key}")
-        move = widgets.HBox([self._move, self._node])
-        self._verbs = widgets.HBox([self._resource, self._kill, self._cleanup, move])
-        self.widget = widgets.HBox([self._undo, self._verbs, self._more, search_button])
+        self._play = create_button("", controller.toggle_clock)
+        # The page handles this button, because it opens and closes the menu.
+        more = widgets.Button(
+            description=translate("live.more", lang), tooltip=translate("live.more", lang), icon="ellipsis-h"
+        )
+        controls = {
+            "resource": self._resource, "kill": self._kill, "cleanup": self._cleanup, "move": self._move,
+            "target": self._node, "undo": self._undo, "play": self._play, "more": more,
+        }  # fmt: skip
+        self.widget = widgets.HBox([control.add_class(f"hasim-act-{key}") for key, control in controls.items()])
         self.widget.add_class("hasim-toolbar")
+        self._observe(controller, "selected", self.refresh)
+        self._observe(controller, "clock_running", self._update_play_button)
+        self._update_play_button()
 
     @property
     def _selected(self) -> str:
-        return str(self._resource.value or "")
+        return self._controller.selected
+
+    def _on_resource_chosen(self, change: dict[str, str]) -> None:
+        if not self._is_refreshing:
+            self._controller.selected = change["new"] or ""
 
     def _on_kill(self) -> None:
         self._controller.call_from_widget(
@@ -81,39 +85,46 @@ class Toolbar(ObservingView):
         moved = scheduled.decision.cluster.resource(name) if scheduled else None
         return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
 
-    def _update_buttons(self) -> None:
-        """Adapt the buttons to the selected resource, unless that would reveal a hidden result."""
-        if self._controller.hidden:
-            return
-        session = self._controller.session
-        update_traits(self._kill, disabled=find_kill_node(session, self._selected) is None)
-        active_nodes = session.running().get(self._selected, ())
-        target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
-        update_traits(self._node, value=target)
-
-    def dispose(self) -> None:
-        """Close all widgets except the search button, which the next toolbar reuses."""
-        self.widget.children = self.widget.children[:-1]
-        super().dispose()
+    def _update_play_button(self) -> None:
+        key, lang = "pause" if self._controller.clock_running else "play", self._controller.lang
+        tip = translate(f"live.{key}.tip", lang)
+        update_traits(self._play, description=translate(f"live.{key}", lang), icon=key, tooltip=tip)
 
     def refresh(self) -> None:
-        """Update the buttons, except those that would reveal a hidden result."""
-        session = self._controller.session
-        update_traits(self._undo, disabled=not session.can_undo)
-        update_traits(self._more, value=self._controller.expanded)
-        if self._controller.hidden:
+        """Update the controls, except those that would reveal a hidden result."""
+        controller, lang = self._controller, self._controller.lang
+        no_undo = "" if controller.session.can_undo else translate("disabled.undo", lang)
+        set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
+        if controller.hidden or self._is_refreshing:
             return
+        self._is_refreshing = True
+        try:
+            self._update_dropdowns()
+        finally:
+            self._is_refreshing = False
+        no_resource = "" if self._selected else translate("disabled.resource", lang)
+        for control in (self._resource, self._cleanup, self._move, self._node):
+            set_disabled(control, no_resource)
+        is_killable = find_kill_node(controller.session, self._selected) is not None
+        no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
+        set_disabled(self._kill, no_resource or no_process)
+
+    def _update_dropdowns(self) -> None:
+        controller, session = self._controller, self._controller.session
         resources = list_movable(session)
-        if tuple(self._resource.options) != resources:
-            chosen = choose_resource(session, self._selected)
-            self._resource.options = resources
-            self._resource.value = chosen
-        update_traits(self._verbs.layout, display=None if resources else "none")
-        self._update_buttons()
+        if tuple(self._resource.options) != resources or self._selected not in resources:
+            controller.selected = choose_resource(session, self._selected) or ""
+        set_options(self._resource, resources)
+        update_traits(self._resource, value=self._selected or None)
+        set_options(self._node, tuple(session.nodes))
+        active_nodes = session.running().get(self._selected, ())
+        if not controller.is_ticking or self._node.value in active_nodes:  # Keep a choice that is being made.
+            target = next((node for node in session.nodes if node not in active_nodes), session.nodes[0])
+            update_traits(self._node, value=target)
 
 
 NOTE_STYLE = (
-    f"background:{LIGHT.accent_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.accent};"
+    f"background:{THEME.accent_surface};color:{THEME.text};border-left:4px solid {THEME.accent};"
     f"margin:4px 0;padding:4px 10px;font-size:14px"
 )
 
@@ -216,8 +227,8 @@ class LectureBar(ObservingView):
         }
         for control, visible in shown.items():
             update_traits(control.layout, display=None if visible else "none")
-        update_traits(self._back, disabled=not position and not off_script)
-        update_traits(self._next, disabled=position == last)
+        set_disabled(self._back, "" if position or off_script else translate("disabled.first_scene", controller.lang))
+        set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
         where = translate("teach.where", controller.lang, position=position, last=last)
         warning = f"<b>{escape(translate('teach.astray', controller.lang))}</b> " if off_script else ""
         update_traits(self._position, value=warning + escape(where))

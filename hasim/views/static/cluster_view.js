@@ -196,7 +196,7 @@ function render({ model, el }) {
   root.dataset.hasimBoard = model.get("board");
   root.tabIndex = 0;
   root.setAttribute("role", "region");
-  const [view, chart, announcement] = ["hs-view", "hs-plot", "hs-announcement"].map((name) => createElement("div", name));
+  const [view, announcement] = ["hs-view", "hs-announcement"].map((name) => createElement("div", name));
   const narration = createCaption({
     onSelect: (index) => { stop(); drawFrame(index, measureResources(), index === data.frames.length - 1); },
     onReplay: () => play(),
@@ -204,7 +204,7 @@ function render({ model, el }) {
   });
   const caption = narration.element;
   announcement.setAttribute("role", "status");
-  root.append(caption, view, chart, announcement);
+  root.append(caption, view, announcement);
   el.append(root);
   const spoilerStyle = document.head.appendChild(document.createElement("style"));
   let data = model.get("view_data"), current = -1, timer = 0, isSkipped = false;
@@ -212,7 +212,6 @@ function render({ model, el }) {
   let zoom = 1, reservedHeight = 0; // the diagram's scale, and the height of caption and diagram together
   const isPlaying = () => root.dataset.hasimPlaying === "true";
   const isLarge = () => root.closest(".hasim-large") !== null;
-  const plot = connectPlot(model, chart, isPlaying);
 
   const measureResources = () =>
     new Map([...view.querySelectorAll("[data-key]")].map((element) => [element.dataset.key, element.getBoundingClientRect()]));
@@ -243,10 +242,7 @@ function render({ model, el }) {
       zoom = 1;
       return;
     }
-    const cards = [...dock.querySelectorAll(".hasim-explanation, .hasim-outages")]; // temporary, so they may push the plot down
-    const top = view.getBoundingClientRect().top - dock.getBoundingClientRect().top + dock.scrollTop;
-    const covered = cards.reduce((sum, card) => sum + card.offsetHeight, 0);
-    const available = Math.max(120, dock.clientHeight - top + covered - chart.offsetHeight - 4);
+    const available = Math.max(120, root.parentElement.clientHeight - caption.offsetHeight - 8);
     const measure = () => {
       diagram.style.zoom = zoom;
       return diagram.getBoundingClientRect().height + 8; // with the padding of the view
@@ -304,7 +300,6 @@ function render({ model, el }) {
     lastPlayed = data.frames.length - 1;
     root.dataset.hasimPlaying = String(data.incomplete);
     spoilerStyle.textContent = "";
-    plot.reveal();
   }
 
   function advance() {
@@ -345,7 +340,6 @@ function render({ model, el }) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
     if (!isContinuation) [lastPlayed, zoom] = [0, 1];
-    plot.update();
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;
     root.lang = data.lang;
@@ -407,7 +401,6 @@ function render({ model, el }) {
     narration.dispose();
     resizeObserver.disconnect();
     cancelAnimationFrame(resizeRequest);
-    plot.disconnect();
     window.removeEventListener("keydown", skip, { capture: true });
     model.off("change:view_data", onChange);
     model.off("msg:custom", downloadSvg);

@@ -1,9 +1,9 @@
 """Every verb as commands: both families of tools do the same, and the model knows each of them."""
 
 import pytest
+from hasim.lab.panels.commands import KINDS
 
 from hasim.i18n import has_message
-from hasim.lab.panels.commands import KINDS
 from hasim.session import Session
 from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb

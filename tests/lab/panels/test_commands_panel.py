@@ -1,7 +1,8 @@
 """The panel with every verb: what is chosen becomes commands, which are shown, copied and run."""
 
-from hasim.lab import Board
 from hasim.lab.panels.commands import CommandsPanel
+
+from hasim.lab import Board
 
 
 def opened(board: Board) -> CommandsPanel:

@@ -1,9 +1,9 @@
 """Files of the machines on the Board."""
 
 import pytest
+from hasim.lab.panels.files import FilesPanel
 
 from hasim.lab import Board
-from hasim.lab.panels.files import FilesPanel
 
 CONF = "/etc/httpd/conf/httpd.conf"
 

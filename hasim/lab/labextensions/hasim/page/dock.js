@@ -42,6 +42,9 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.front = "";
       this.comm = null;
       this.isFullscreen = false;
+      this.runningCells = new Set(); // ids of unanswered execute requests
+      this.lastRun = []; // ids of the cells that were last run together, followed by null after a key or a click
+      for (const type of ["keydown", "pointerdown"]) panel.node.addEventListener(type, () => this.lastRun.push(null), { capture: true });
       this.lang = document.documentElement.lang.startsWith("ja") ? "ja" : "en";
       this.split = new SplitPanel({ spacing: 5 });
       this.side = new Panel();
@@ -94,13 +97,31 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.resetSizes();
     }
 
-    update({ boards, front, large }) {
+    update({ boards, front, large, focus }) {
       this.side.removeClass("hasim-disconnected");
       const keys = new Set(boards.map((board) => board.key));
       for (const [key, board] of this.boards) if (!keys.has(key)) { board.view?.dispose(); this.boards.delete(key); }
       for (const board of boards) this.boards.set(board.key, { ...this.boards.get(board.key), ...board });
       this.show(front);
       this.setFullscreen(large);
+      if (focus) this.focusTerminal(this.boards.get(focus), this.lastRun);
+    }
+
+    /** Record the cells that are run together, as by Run All. */
+    trackExecution({ header, parent_header: parent, metadata }) {
+      if (header.msg_type === "execute_reply") this.runningCells.delete(parent.msg_id);
+      if (header.msg_type !== "execute_request" || !metadata?.cellId) return;
+      if (!this.runningCells.size) this.lastRun = [];
+      this.runningCells.add(header.msg_id);
+      this.lastRun.push(metadata.cellId);
+    }
+
+    /** Focus a Board's terminal once it is rendered, if its cell was run alone and the user has done nothing since. */
+    focusTerminal(board, run) {
+      if (run !== this.lastRun || run.length !== 1 || run[0] !== (board?.cell || run[0]) || !board?.view?.isVisible) return;
+      const input = [...board.view.node.querySelectorAll(".hasim-page-terminal textarea")].find((field) => field.offsetParent);
+      if (input) input.focus({ preventScroll: true });
+      else requestAnimationFrame(() => this.focusTerminal(board, run));
     }
 
     show(key) {
@@ -141,6 +162,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 
     /** Gray out the last view after the kernel has ended, and offer to restore the cluster. */
     showDisconnected() {
+      if (this.boards.size) this.runningCells.clear();
       const placeholders = this.findPlaceholders();
       if (!this.boards.size && !placeholders.length) return;
       this.isDisconnected = true;
@@ -216,6 +238,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (!kernel) return dock.showDisconnected();
       if (kernel === currentKernel) return;
       currentKernel = kernel;
+      kernel.anyMessage.connect((_, { msg }) => dock.trackExecution(msg));
       let sessionId; // changes whenever the kernel restarts
       kernel.iopubMessage.connect((_, { header }) => {
         if (sessionId && sessionId !== header.session) dock.showDisconnected();
@@ -253,11 +276,11 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 };
 
 const STYLE = `
-.hasim-dock { overflow: auto; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
-/* Keep the toolbar in place while scrolling and when a scroll bar appears. */
-.hasim-dock:not(.hasim-fullscreen) { scrollbar-gutter: stable; }
-.hasim-dock:not(.hasim-fullscreen) :is(.hasim-controls, :has(> .hasim-controls)) { overflow: visible; }
-.hasim-dock-bar { display: flex; gap: 6px; flex-wrap: wrap; padding: 4px 10px 0; }
+.hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
+.hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
+.hasim-dock .hasim-controls.widget-vbox { height: 100%; border: 0; }
+.hasim-dock-bar:empty { display: none; }
+.hasim-dock-bar { flex: none; display: flex; gap: 6px; flex-wrap: wrap; padding: 4px 10px 0; }
 .hasim-dock-bar button { font: inherit; color: var(--jp-ui-font-color1); background: var(--jp-layout-color2);
   border: 1px solid var(--jp-border-color1); border-radius: 6px; padding: 2px 10px; cursor: pointer; }
 .hasim-dock-bar button[aria-pressed="true"] { background: var(--jp-layout-color1); border-width: 2px; font-weight: 700; }

@@ -1,4 +1,4 @@
-"""The panel for teachers: large type, hidden outcomes, and a script of prepared scenes."""
+"""The dialog that lists the scenes of a lecture and loads another script."""
 
 from html import escape
 from typing import Any
@@ -7,17 +7,15 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_label, update_traits
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, update_traits
 from hasim.session.inputs import SessionError
 
 
-class PresenterPanel:
-    """Two switches, the scenes of the script, and an upload for another script."""
+class LectureScriptPanel:
+    """The scenes of the script, and an upload for another script."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
-        self._large = self._switch("large")
-        self._hidden = self._switch("hidden")
         self._upload = widgets.FileUpload(
             accept=".jsonl,.json,.txt", multiple=False, description=translate("teach.load", lang),
             layout=widgets.Layout(width="auto", margin="2px"),
@@ -26,20 +24,10 @@ class PresenterPanel:
         self._upload.observe(self._loaded, "value")
         self._error = widgets.HTML()
         self._list = widgets.HTML()
-        row = widgets.HBox([self._large, self._hidden, create_label(translate("teach.script", lang)), self._upload])
-        self.widget = widgets.VBox([row, self._error, self._list])
-
-    def _switch(self, key: str) -> widgets.Checkbox:
-        text = translate(f"teach.{key}", self._lang)
-        made = widgets.Checkbox(description=text, indent=False, layout=widgets.Layout(width="auto", margin="2px 10px"))
-        made.add_class(f"hasim-{key}-switch")
-        made.observe(lambda event: setattr(self._controller, key, event["new"]), "value")
-        return made
+        self.widget = widgets.VBox([widgets.HBox([self._upload]), self._error, self._list])
 
     def refresh(self) -> None:
-        """Update the switches and the scenes from the Board."""
-        update_traits(self._large, value=self._controller.large)
-        update_traits(self._hidden, value=self._controller.hidden)
+        """Update the scenes from the Board."""
         update_traits(self._list, value=self._scenes())
 
     def _scenes(self) -> str:
