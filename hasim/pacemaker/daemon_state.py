@@ -22,12 +22,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class KnownPeer:
-    """A node that Corosync has seen: whether it is a member, and how often it has joined."""
+    """A node that Corosync has seen: whether it is a member, how often it has joined, and when (ms) it last did."""
 
     name: str
     node_id: int
     joined: bool
     join_count: int = 1
+    joined_at: int = 0
 
 
 @dataclass(frozen=True, slots=True)

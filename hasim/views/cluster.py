@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Final, Literal, TypeAlias
 
 from hasim.cib import INFINITY
+from hasim.views.mechanisms import Mechanisms
 
 MEMBER_STATES: Final = frozenset({"online", "standby", "maintenance"})
 """The states of a node that is a cluster member."""
@@ -89,6 +90,8 @@ class ResourceView:
         `ADDRESS`, `FENCE`, `CLONE`, `CONNECTION`, or "" for any other primitive.
     cloned : bool
         Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices.
+    group : str
+        The id of the enclosing group, or "".
     """
 
     id: str
@@ -106,6 +109,7 @@ class ResourceView:
     orphan: bool = False
     kind: str = ""
     cloned: bool = False
+    group: str = ""
 
     def has_reached_threshold(self, node: str) -> bool:
         """Return whether the fail count prevents the resource from running on `node`."""
@@ -166,12 +170,21 @@ class InstanceView:
 
 @dataclass(frozen=True, slots=True)
 class HostView:
-    """A host outside the cluster, such as a gateway, and the nodes that cannot reach it."""
+    """A host outside the cluster and the nodes that cannot reach it.
+
+    `kind` is "gateway", "fence", "quorum", "sbd" or "other". `devices` are the fence resources that use the host.
+    """
 
     name: str
-    gateway: bool = True
+    kind: str = "gateway"
     down: bool = False
     unreachable_from: tuple[str, ...] = ()
+    devices: tuple[str, ...] = ()
+
+    @property
+    def gateway(self) -> bool:
+        """Whether the host is a default gateway."""
+        return self.kind == "gateway"
 
 
 @dataclass(frozen=True, slots=True)
@@ -210,6 +223,8 @@ class ClusterView:
         Milliseconds since the start of the session.
     clock : str
         The same time, formatted for display.
+    mechanisms : Mechanisms
+        Votes, links, fencing, storage and timers.
     """
 
     nodes: tuple[NodeView, ...]
@@ -221,6 +236,7 @@ class ClusterView:
     has_status: bool = True
     time: int = field(default=0, compare=False)
     clock: str = field(default="", compare=False)
+    mechanisms: Mechanisms = field(default_factory=Mechanisms, compare=False)
 
     @cached_property
     def instances(self) -> tuple[InstanceView, ...]:

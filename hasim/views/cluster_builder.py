@@ -11,6 +11,7 @@ from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import MutableCluster, World, cluster_status, events
+from hasim.pacemaker.fencing.hardware import HYPERVISOR, POWER_SWITCH
 from hasim.pacemaker.http_client import find_floating_address, request_page
 from hasim.pacemaker.sbd.state import list_sbd_storage
 from hasim.pacemaker.scheduler.history.failcount import fail_count
@@ -18,6 +19,7 @@ from hasim.pacemaker.scheduler.node import NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.views.cluster import (
+    FENCE,
     MEMBER_STATES,
     ROLE_OPERATIONS,
     ClientView,
@@ -26,6 +28,7 @@ from hasim.views.cluster import (
     NodeView,
     ResourceView,
 )
+from hasim.views.mechanisms import collect_mechanisms
 from hasim.views.resource_hierarchy import list_primitives, read_bans
 from hasim.views.session_protocol import SchedulerInput, SessionLike, find_scheduler_input, get_world
 
@@ -160,15 +163,17 @@ def _collect_world(world: World) -> ClusterView:
     unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
     nodes += [NodeView(name, "stopped", host=world.network.carriers.get(name, "")) for name in sorted(unlisted)]
     on = [name for name in world.nodes if world.machines[name].power != "off"]
+    mechanisms = collect_mechanisms(world, reports)
     return ClusterView(
         nodes=tuple(nodes),
         resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
-        hosts=tuple(_collect_hosts(world, cib if reports else None)),
+        hosts=tuple(_collect_hosts(world, cib if reports else None, mechanisms.quorum_device)),
         cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.is_connected(a, b)),
         client=_collect_client(world),
         has_status=bool(reports),
         time=world.time,
         clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
+        mechanisms=mechanisms,
     )
 
 
@@ -237,17 +242,31 @@ def _collect_client(world: World) -> ClientView | None:
     return ClientView(address, response.seen, response.servers)
 
 
-def _collect_hosts(world: World, cib: Cib | None) -> Iterator[HostView]:
-    """Yield gateways, SBD storage, unreachable hosts and the hosts that the configuration mentions."""
+def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:
+    """Yield gateways, the quorum device, SBD storage, unreachable hosts and the hosts that the configuration mentions."""
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
-    names = gateways | network.down | {host for _, host in network.unreachable} | set(list_sbd_storage(world).values())
+    storage = set(list_sbd_storage(world).values())
+    names = gateways | network.down | {host for _, host in network.unreachable} | storage | {arbiter}
+    devices = _find_fence_addresses(cib) if cib else {}
+    kinds = dict.fromkeys((POWER_SWITCH, HYPERVISOR, *devices), "fence") | dict.fromkeys(storage, "sbd")
+    kinds |= dict.fromkeys(gateways, "gateway") | {arbiter: "quorum"}
     for element in cib.configuration.walk() if cib else ():
         if element.tag == "nvpair":
             names.update(_HOST_NAME.findall(element.get("value") or ""))
     for name in sorted(names & network.hosts):
         nodes = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
-        yield HostView(name, name in gateways, name in network.down, tuple(nodes))
+        yield HostView(name, kinds.get(name, "other"), name in network.down, tuple(nodes), devices.get(name, ()))
+
+
+def _find_fence_addresses(cib: Cib) -> dict[str, tuple[str, ...]]:
+    """Return the ids of the fence resources by the address of their hardware."""
+    devices: dict[str, tuple[str, ...]] = {}
+    for primitive in list_primitives(cib):
+        for pair in primitive.element.walk() if primitive.kind == FENCE else ():
+            if pair.get("name") in ("ip", "ipaddr") and (address := pair.get("value")):
+                devices[address] = (*devices.get(address, ()), primitive.id)
+    return devices
 
 
 def _collect_resources(
@@ -283,6 +302,7 @@ def _collect_resources(
             orphan=flags.orphan,
             kind=primitive.kind if primitive else "",
             cloned=primitive is not None and primitive.cloned,
+            group=next((parent.id for parent in primitive.parents if parent.tag == "group"), "") if primitive else "",
         )
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import pairwise, product
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import INFINITY, Element
+from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
@@ -74,15 +74,21 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
         state = "revoked" if not ticket.granted else "standby" if ticket.standby else "granted"
         graph.nodes[_add_target(graph, "ticket", name)]["state"] = state
 
+    for resource, target, options in iter_constraints(current.cib, cluster):
+        _add_constraint(graph, resource, target, options)
+    return graph
+
+
+def iter_constraints(cib: Cib, cluster: WorkingSet) -> _Edges:
+    """Yield the source, target and attributes of each edge of the constraint graph."""
     readers = {"location": _read_location, "colocation": _read_colocation, "order": _read_order, "ticket": _read_ticket}
-    for element in current.cib.constraints.all(*(f"rsc_{kind}" for kind in readers)):
+    for element in cib.constraints.all(*(f"rsc_{kind}" for kind in readers)):
         kind = element.tag.removeprefix("rsc_")
         for resource, target, options in readers[kind](element, cluster):
-            _add_constraint(graph, resource, target, {"id": element.id, "kind": kind, "implicit": False, **options})
+            yield resource, target, {"id": element.id, "kind": kind, "implicit": False, **options}
     for group in (item for top in cluster.resources for item in top.walk() if isinstance(item, Group)):
         for resource, target, options in _read_group(group):
-            _add_constraint(graph, resource, target, {"id": group.configured_id, "implicit": True, **options})
-    return graph
+            yield resource, target, {"id": group.configured_id, "implicit": True, **options}
 
 
 def _add_resources(

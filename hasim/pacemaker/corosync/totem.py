@@ -230,7 +230,7 @@ def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = ""
         old = replace(old, cast=gives_vote(stage, name, group, find_partitions(stage)))
         orderly = bool(left) and left == [announced]
         votes = recalculate_quorum(old, group, ids, orderly=orderly)
-        new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids))
+        new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, stage.time))
         update_stack(stage, name, corosync=new, ring_sequence=sequence)
         _log_ring(stage, name, old, joined, left, announced)
         _schedule_last_man_standing(stage, name, new)
@@ -240,14 +240,14 @@ def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = ""
         stage.emit(events.MembershipChanged(joined=joined_now, left=left_now, quorum_changed=turned), name)
 
 
-def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int]) -> dict[str, KnownPeer]:
+def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int], time: int) -> dict[str, KnownPeer]:
     seen = {name: replace(peer, joined=name in group) for name, peer in old.seen.items()}
     for name, number in zip(group, ids, strict=True):
         before = old.seen.get(name)
         if before is None:
-            seen[name] = KnownPeer(name, number, True)
+            seen[name] = KnownPeer(name, number, True, joined_at=time)
         elif not before.joined:
-            seen[name] = KnownPeer(name, number, True, before.join_count + 1)
+            seen[name] = KnownPeer(name, number, True, before.join_count + 1, time)
     return seen
 
 

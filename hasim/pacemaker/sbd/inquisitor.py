@@ -193,6 +193,23 @@ def _stop_feeding(stage: MutableCluster, node: str, sbd: SbdDaemon, why: str) ->
     set_sbd(stage, node, reset=stage.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
 
 
+def predict_reset(stage: MutableCluster, node: str) -> tuple[int, str] | None:
+    """Return when (ms) and why the watchdog resets a node if nothing changes, or None if sbd keeps feeding it."""
+    machine, sbd, corosync = stage.machines[node], stage.stacks[node].sbd, stage.stacks[node].corosync
+    for event in stage.list_pending(events.SbdWatchdogExpired):
+        if event.node == node and machine.on and event.data.booted == machine.booted:
+            return event.time, event.data.why
+    if sbd is None or not sbd.armed:
+        return None
+    if _is_frozen(stage, node, sbd):
+        return (stage.time if sbd.asleep else sbd.fed) + sbd.timeout, "killed"
+    if sbd.settings.devices or not (sbd.appeared and sbd.quorate) or corosync is None or corosync.quorate:
+        return None
+    # Without quorum, sbd feeds the watchdog until the last good report about Pacemaker has expired.
+    reported = stage.time if sbd.asleep else sbd.seen.get(PACEMAKER, NEVER)
+    return max(reported + FRESH - PERIOD, sbd.fed) + sbd.timeout, "quorum"
+
+
 def _find_reset_reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
     corosync = stage.stacks[node].corosync
     if sbd.settings.devices:

@@ -8,7 +8,7 @@ from typing import Any, Final
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
-from hasim.views.connectivity import find_broken_links, group_connected_nodes
+from hasim.views.mechanism_labels import serialize_mechanisms
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
 
 
@@ -72,13 +72,9 @@ def serialize_view(
     timestamp = {"time": view.time, "clock": view.clock}
     if not (view.nodes or view.has_status):
         return timestamp
-    groups = group_connected_nodes(view)
     return timestamp | {
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
-        "hosts": [_serialize_host(host) for host in view.hosts],
-        "cut": sorted(sorted(pair) for pair in view.cut),
-        "partitions": groups if view.has_network else None,
-        "broken_links": find_broken_links(groups, view.cut),
+        **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
         "inactive": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
     }
@@ -117,6 +113,8 @@ def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, 
         "id": instance.resource.id,
         "key": instance.key,
         "kind": instance.resource.kind,
+        "group": instance.resource.group,
+        "cloned": instance.resource.cloned,
         "role": label_role(instance),
         "css_class": _CSS_CLASSES[instance.state],
         "untracked": instance.state == "untracked",
@@ -131,16 +129,6 @@ def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceVie
         "kind": resource.kind,
         "reason": explain_inactive(view, resource, lang),
         "selection": str(cluster.Selection("resource", (resource.id,))),
-    }
-
-
-def _serialize_host(host: cluster.HostView) -> dict[str, Any]:
-    return {
-        "name": host.name,
-        "gateway": host.gateway,
-        "down": host.down,
-        "unreachable_from": list(host.unreachable_from),
-        "selection": str(cluster.Selection("host", (host.name,))),
     }
 
 

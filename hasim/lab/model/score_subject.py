@@ -1,0 +1,44 @@
+"""Which resource's scores the diagram shows."""
+
+from typing import Any
+
+from hasim.cib import Element
+from hasim.lab.model.kill_and_move_targets import list_movable
+from hasim.lab.model.state import ObservableBoardState
+
+
+class ScoreSubject:
+    """Follows the resource that the user selects or adds a constraint for. Until then, there is none."""
+
+    def __init__(self, state: ObservableBoardState) -> None:
+        self._state = state
+        self.resource = ""
+        """The resource id, or ""."""
+        self._constraint = ""  # The id of the constraint that chose the resource, if one did.
+        self._constraints = self._read_constraints()
+
+    def choose(self, resource: str) -> None:
+        """Show the scores of a resource, or none for ""."""
+        self.resource, self._constraint = resource, ""
+
+    def follow_selection(self, change: dict[str, Any]) -> None:
+        """Follow a change of the selected resource, unless it only replaces one that does not exist."""
+        if change["old"] in list_movable(self._state.session):
+            self.choose(change["new"])
+
+    def follow_constraints(self) -> None:
+        """Follow the last constraint that was added or changed since the previous call, for as long as it exists."""
+        old, new = self._constraints, self._read_constraints()
+        if new is None:
+            return
+        self._constraints = new
+        if self._constraint and self._constraint not in new:
+            self.choose("")
+        for name, constraint in new.items() if old is not None else ():
+            resource = constraint.get("rsc") or constraint.get("then")
+            if resource and old is not None and constraint != old.get(name):
+                self.resource, self._constraint = resource, name
+
+    def _read_constraints(self) -> dict[str, Element] | None:
+        cib = self._state.session.cib()
+        return {constraint.id: constraint for constraint in cib.constraints.children} if cib else None

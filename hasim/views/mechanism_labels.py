@@ -1,0 +1,208 @@
+"""Convert the mechanisms of a `ClusterView` to the localized JSON that ``diagram.js`` draws."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import ceil
+from typing import Any, Final, TypeAlias
+
+from hasim.i18n import format_list, translate
+from hasim.views.cluster import MEMBER_STATES, ClusterView, HostView, NodeView, Selection
+from hasim.views.connectivity import find_broken_links, find_partitions
+from hasim.views.mechanisms import Countdown, DiskView, FencingView, VoteCount
+
+_Json: TypeAlias = dict[str, Any]
+_MAX_LISTED_LINKS: Final = 4
+
+
+def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
+    """Return the parts of a frame that explain the placement. Those that the cluster does not have are empty."""
+    mechanisms = view.mechanisms
+    groups = _group_nodes(view)
+    is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
+    devices = [_serialize_host(view, host, lang) for host in view.hosts]
+    devices += [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
+    dead = ((item.resource.id, item.node.name) for item in view.instances if item.state == "dead")
+    return {
+        "links": [sorted(sorted(pair) for pair in cuts) for cuts in mechanisms.links],
+        "partitions": [_serialize_partition(view, group, is_split, lang) for group in groups]
+        if view.has_network
+        else None,
+        "broken_links": _serialize_broken_links(view, groups, lang),
+        "facts": {node.name: facts for node in view.nodes if (facts := list(_list_facts(view, node, lang)))},
+        "devices": devices,
+        "fencing": [
+            {"origin": item.origin, "target": item.target, "phase": item.phase, "via": _find_address(view, item)}
+            for item in mechanisms.fencing
+        ],
+        "warning": translate("diagram.fencing.disabled", lang) if is_split and not mechanisms.fencing_enabled else "",
+        "monitors": {
+            str(Selection("resource", key)): serialize_countdown(mechanisms.monitors[key], lang)
+            for key in dead
+            if key in mechanisms.monitors
+        },
+    }
+
+
+def serialize_countdown(countdown: Countdown | None, lang: str) -> _Json | None:
+    """Return the label of a timer and the fraction of it that remains."""
+    if countdown is None:
+        return None
+    text = translate(f"diagram.countdown.{countdown.kind}", lang, seconds=ceil(countdown.left / 1000))
+    return {"text": text, "fraction": round(min(1, countdown.left / max(1, countdown.total)), 2)}
+
+
+def _group_nodes(view: ClusterView) -> list[list[str]]:
+    """Group the running machines by their links, and split groups whose Corosyncs are apart for another reason."""
+    nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
+    groups = []
+    for connected in find_partitions(list(nodes), view.mechanisms.severed):
+        first = next((nodes[name].partition for name in connected if nodes[name].partition), 0)
+        rings: dict[int, list[str]] = {}
+        for name in connected:
+            rings.setdefault(nodes[name].partition or first, []).append(name)
+        groups += rings.values()
+    return groups
+
+
+def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> _Json:
+    mechanisms = view.mechanisms
+    votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
+    timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
+    # In a healthy pair without a quorum device, votes decide nothing.
+    matters = votes is not None and (is_split or votes.expected > 2 or not votes.quorate)
+    return {
+        "nodes": names,
+        "votes": _serialize_votes(votes, lang) if votes and matters else None,
+        "countdown": serialize_countdown(timer, lang),
+    }
+
+
+def _serialize_votes(votes: VoteCount, lang: str) -> _Json:
+    verdict = translate("diagram.quorum" if votes.quorate else "film.node.no_quorum", lang)
+    notes = [votes.rule, f"no-quorum-policy={votes.policy}" if votes.policy else ""]
+    return {
+        "own": votes.total - votes.device,
+        "device": votes.device,
+        "missing": max(0, votes.expected - votes.total),
+        "quorate": votes.quorate,
+        "verdict": verdict,
+        "text": translate("diagram.votes", lang, total=votes.total, expected=votes.expected, needed=votes.needed),
+        "note": ", ".join(filter(None, notes)),
+    }
+
+
+def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], lang: str) -> list[_Json]:
+    """Return the cut links that do not split a partition."""
+    links = view.mechanisms.links
+    broken = [
+        {
+            "text": f"{a} ✂ {b}" + (f" ({translate('diagram.link', lang, number=number)})" if len(links) > 1 else ""),
+            "selection": str(Selection("link", (a, b))),
+        }
+        for number, cuts in enumerate(links)
+        for a, b in find_broken_links(groups, cuts)
+    ]
+    if len(broken) > _MAX_LISTED_LINKS:
+        broken[_MAX_LISTED_LINKS - 1]["text"] += f" +{len(broken) - _MAX_LISTED_LINKS}"
+    return broken[:_MAX_LISTED_LINKS]
+
+
+def _create_fact(icon: str, tone: str, text: str, countdown: _Json | None = None) -> _Json:
+    return {"icon": icon, "tone": tone, "text": text, "countdown": countdown}
+
+
+def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]:
+    """Yield the lines at the bottom of a node's card."""
+    mechanisms, name = view.mechanisms, node.name
+    yield from _list_storage_facts(view, name, lang)
+    for number, unplugged in enumerate(mechanisms.unplugged):
+        if name in unplugged:
+            link = f" ({translate('diagram.link', lang, number=number)})" if len(mechanisms.unplugged) > 1 else ""
+            yield _create_fact("cut", "error", translate("diagram.unplugged", lang) + link)
+    if watchdog := mechanisms.watchdogs.get(name):
+        if watchdog.countdown:
+            text = translate(f"diagram.watchdog.{watchdog.reason}", lang)
+            yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
+        else:
+            yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
+    fencing = [item for item in mechanisms.fencing if item.target == name]
+    for observer, state in mechanisms.beliefs.get(name, {}).items():
+        if state == "unclean" and node.state != "unclean":
+            yield _create_fact("belief", "error", translate("diagram.belief.unclean", lang, node=observer))
+        elif state in MEMBER_STATES and node.state in ("off", "booting"):
+            yield _create_fact("belief", "warning", translate("diagram.belief.online", lang, node=observer))
+        elif state == "offline" and node.state in MEMBER_STATES and not fencing:
+            yield _create_fact("belief", "warning", translate("diagram.belief.offline", lang, node=observer))
+    for item in fencing:
+        key = ".".join(filter(None, ("diagram.fencing", item.phase, item.method)))
+        text = translate(key, lang, node=item.origin, device=item.device)
+        yield _create_fact("fence", "error", text, serialize_countdown(item.countdown, lang))
+
+
+def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[_Json]:
+    mechanisms = view.mechanisms
+    for replica in mechanisms.replicas:
+        if replica.node == node:
+            tone = {"Connected": "", "Connecting": "warning", "StandAlone": "error"}[replica.connection]
+            text = f"DRBD {replica.resource}: {replica.role}, {replica.disk}, {replica.connection}"
+            yield _create_fact("disk", tone, text)
+    for mount in mechanisms.mounts:
+        if mount.node == node:
+            text = translate("diagram.mount", lang, directory=mount.directory, fstype=mount.fstype)
+            yield _create_fact("disk", "error" if mount.unsafe else "ok", text)
+    for disk in mechanisms.disks:
+        if node in disk.lost:
+            yield _create_fact("cut", "error", translate("diagram.disk.lost", lang, disk=disk.path))
+
+
+def _find_address(view: ClusterView, fencing: FencingView) -> str:
+    """Return the host through which a node is fenced, or "" if there is none."""
+    hosts = [host for host in view.hosts if host.kind == "fence"]
+    if fencing.phase == "failed":  # A failed operation does not record its devices.
+        return hosts[0].name if len(hosts) == 1 else ""
+    return next((host.name for host in hosts if fencing.device in host.devices), "")
+
+
+def _list_running(view: ClusterView) -> list[str]:
+    return [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")]
+
+
+def _serialize_host(view: ClusterView, host: HostView, lang: str) -> _Json:
+    """Serialize a host. `wires` has the state of its connection to each node."""
+    running = _list_running(view)
+    lost = [name for name in running if host.down or name in host.unreachable_from]
+    wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
+    note = translate("diagram.host.down", lang) if host.down else f"✂ {', '.join(lost)}" if lost else ""
+    if host.kind == "quorum":
+        voted = [name for name, votes in view.mechanisms.votes.items() if votes.device and name not in lost]
+        wires |= dict.fromkeys(voted, "vote")
+        if voted and len(voted) < len(view.mechanisms.votes):
+            note = translate("diagram.host.votes", lang, nodes=format_list(voted, lang))
+    title = translate(f"diagram.host.{host.kind}", lang)
+    return {
+        "name": host.name,
+        "icon": host.kind,
+        "title": f"{title} {', '.join(host.devices)}".strip(),
+        "note": note,
+        "tone": "error" if host.down else "accent" if note and not lost else "lost" if lost else "",
+        "wires": wires,
+        "selection": str(Selection("host", (host.name,))),
+    }
+
+
+def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> _Json:
+    running = _list_running(view)
+    mounts = [mount for mount in view.mechanisms.mounts if disk.path in mount.disks]
+    wires = dict.fromkeys(running, "") | {mount.node: "conflict" if mount.unsafe else "mounted" for mount in mounts}
+    notes = [translate("diagram.disk.owner", lang, group=group, node=node) for group, node in disk.owners.items() if node]
+    is_unsafe = any(mount.unsafe for mount in mounts)
+    return {
+        "name": disk.path,
+        "icon": "disk",
+        "title": translate("diagram.disk", lang),
+        "note": translate("diagram.disk.unsafe", lang) if is_unsafe else "; ".join(notes),
+        "tone": "error" if is_unsafe else "",
+        "wires": wires | {name: "lost" for name in disk.lost if name in running},
+        "selection": "",
+    }

@@ -1,0 +1,330 @@
+"""The state that explains a cluster's decisions: votes, links, fencing, watchdogs, storage and timers.
+
+Everything is read from the world without running the scheduler, because the first frame of a step needs it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from itertools import combinations
+from typing import Final
+
+from hasim.cib.value_parsing import parse_boolean
+from hasim.linux import drbd
+from hasim.linux.storage.disks import SHARED, DiskStorage, get_parent_disk
+from hasim.linux.storage.mounting import CLUSTER_TYPES
+from hasim.pacemaker import MutableCluster, World, events
+from hasim.pacemaker.cluster_status import ClusterStatus
+from hasim.pacemaker.corosync.totem import can_communicate, count_links
+from hasim.pacemaker.corosync.votequorum import count_device_votes
+from hasim.pacemaker.daemon_state import list_peers
+from hasim.pacemaker.daemons.controller import get_cluster_option
+from hasim.pacemaker.fencing.operation import HUMAN
+from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
+from hasim.pacemaker.sbd.inquisitor import predict_reset
+from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
+
+_MIN_FENCE_DELAY: Final = 500
+"""Shorter waits (ms) are pauses for a busy device."""
+
+
+@dataclass(frozen=True, slots=True)
+class Countdown:
+    """A running timer. `kind` selects its label; `left` and `total` are in milliseconds."""
+
+    kind: str
+    left: int
+    total: int
+
+
+@dataclass(frozen=True, slots=True)
+class VoteCount:
+    """The votes of a node's partition. `device` of them come from the quorum device.
+
+    `rule` is the Corosync option that overrides the majority, if any. `policy` is ``no-quorum-policy``.
+    """
+
+    total: int
+    expected: int
+    needed: int
+    quorate: bool
+    device: int = 0
+    rule: str = ""
+    policy: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FencingView:
+    """A fencing operation that is in progress, or whose target has not rejoined.
+
+    `phase` is "pending", "done" or "failed". `method` is "device", "watchdog", "manual", or "" if there is none yet.
+    """
+
+    origin: str
+    target: str
+    phase: str
+    method: str = ""
+    device: str = ""
+    countdown: Countdown | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class WatchdogView:
+    """An armed watchdog with its timeout in milliseconds. `reason` says why the `countdown` runs."""
+
+    timeout: int
+    countdown: Countdown | None = None
+    reason: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class MountView:
+    """A mounted volume and the shared disks that hold it. `unsafe` means that it is not made for its several users."""
+
+    node: str
+    directory: str
+    fstype: str
+    disks: tuple[str, ...]
+    unsafe: bool
+
+
+@dataclass(frozen=True, slots=True)
+class DiskView:
+    """A shared disk in use, the system id of each of its volume groups, and the nodes that have no path to it."""
+
+    path: str
+    owners: Mapping[str, str]
+    lost: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class ReplicaView:
+    """A DRBD replica, with its states as ``drbdadm status`` names them."""
+
+    node: str
+    resource: str
+    role: str
+    disk: str
+    connection: str
+
+
+@dataclass(frozen=True, slots=True)
+class Mechanisms:
+    """The mechanisms of a cluster. Mappings are keyed by node name unless noted.
+
+    Attributes
+    ----------
+    votes : mapping of str to VoteCount
+    quorum_device : str
+        The address of the arbiter, or "".
+    links : tuple of frozenset
+        The pairs of nodes that are cut, for each Corosync link.
+    unplugged : tuple of frozenset of str
+        The nodes whose cable is out, for each link.
+    membership : mapping of str to Countdown
+        The token or consensus timeout of the nodes that have lost a peer.
+    beliefs : mapping of str to mapping of str to str
+        The state of a node according to the DC of each other partition that can act on it.
+    fencing : tuple of FencingView
+    fencing_enabled : bool
+    watchdogs : mapping of str to WatchdogView
+    disks, mounts, replicas : tuple of DiskView, MountView and ReplicaView
+    monitors : mapping of (str, str) to Countdown
+        The next recurring monitor, by primitive and node.
+    """
+
+    votes: Mapping[str, VoteCount] = field(default_factory=dict)
+    quorum_device: str = ""
+    links: tuple[frozenset[frozenset[str]], ...] = (frozenset(),)
+    unplugged: tuple[frozenset[str], ...] = ()
+    membership: Mapping[str, Countdown] = field(default_factory=dict)
+    beliefs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    fencing: tuple[FencingView, ...] = ()
+    fencing_enabled: bool = True
+    watchdogs: Mapping[str, WatchdogView] = field(default_factory=dict)
+    disks: tuple[DiskView, ...] = ()
+    mounts: tuple[MountView, ...] = ()
+    replicas: tuple[ReplicaView, ...] = ()
+    monitors: Mapping[tuple[str, str], Countdown] = field(default_factory=dict)
+
+    @property
+    def severed(self) -> frozenset[frozenset[str]]:
+        """The pairs of nodes that have no working link."""
+        return frozenset.intersection(*self.links)
+
+
+def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Mechanisms:
+    """Read the mechanisms of a world, given each node's status report."""
+    stage = MutableCluster(world)
+    networks = world.network.links[: max((count_links(stage, node) for node in world.nodes), default=0) or None]
+    pairs = list(combinations((node for node in world.nodes if world.machines[node].power != "off"), 2))
+    devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
+    fencing_enabled = next((get_cluster_option(stage, node, "stonith-enabled", "true") for node in reports), "true")
+    return Mechanisms(
+        votes=dict(_collect_votes(stage)),
+        quorum_device=next((device.host for device in devices if device), ""),
+        links=tuple(frozenset(frozenset(pair) for pair in pairs if not net.is_connected(*pair)) for net in networks),
+        unplugged=tuple(network.unplugged for network in networks),
+        membership=dict(_collect_membership_timers(stage)),
+        beliefs=_collect_beliefs(stage, reports),
+        fencing=tuple(_collect_fencing(stage, reports)),
+        fencing_enabled=parse_boolean(fencing_enabled) is not False,
+        watchdogs=dict(_collect_watchdogs(stage)),
+        disks=tuple(_collect_disks(world.storage)),
+        mounts=tuple(_collect_mounts(world.storage)),
+        replicas=tuple(_collect_replicas(stage)),
+        monitors=_collect_monitors(world),
+    )
+
+
+def _collect_votes(stage: MutableCluster) -> Iterator[tuple[str, VoteCount]]:
+    for node in stage.nodes:
+        corosync = stage.stacks[node].corosync
+        if corosync is None or not corosync.expected:
+            continue
+        has_majority, rule = 2 * corosync.total > corosync.expected, ""
+        if corosync.quorate and not has_majority:
+            rule = "two_node" if corosync.two_node else "auto_tie_breaker"
+        elif not corosync.quorate and corosync.total >= corosync.quorum:
+            rule = "wait_for_all"
+        has_policy = not corosync.quorate and stage.stacks[node].cib is not None
+        policy = get_cluster_option(stage, node, "no-quorum-policy", "stop") if has_policy else ""
+        device = count_device_votes(corosync) if corosync.cast else 0
+        needed = corosync.expected if rule == "wait_for_all" else corosync.quorum
+        yield node, VoteCount(corosync.total, corosync.expected, needed, corosync.quorate, device, rule, policy)
+
+
+def _collect_membership_timers(stage: MutableCluster) -> Iterator[tuple[str, Countdown]]:
+    tokens = {event.node: event.time for event in reversed(stage.list_pending(events.TokenLost))}
+    pending = reversed(stage.list_pending(events.RingFormationDue))
+    rings = {node: event.time for event in pending if not event.data.announced for node in event.data.group}
+    for node, due in rings.items():
+        corosync = stage.stacks[node].corosync
+        if corosync is None or all(can_communicate(stage, node, member) for member in corosync.members):
+            continue
+        if node in tokens and due - tokens[node] < corosync.conf.consensus:
+            yield node, Countdown("token", tokens[node] - stage.time, corosync.conf.token)
+        else:
+            yield node, Countdown("consensus", due - stage.time, corosync.conf.consensus)
+
+
+def _collect_beliefs(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
+    # A partition without quorum cannot act on its beliefs, so they only matter if there is no other.
+    quorate = {name: report for name, report in reports.items() if report.quorate} or reports
+    observers = {
+        name: report
+        for name, report in quorate.items()
+        if name == (report.dc if report.dc in reports and report.dc in list_peers(stage, name) else None)
+        or (report.dc not in reports and list_peers(stage, name)[:1] == [name])
+    }
+    beliefs: dict[str, dict[str, str]] = {}
+    for observer, report in observers.items():
+        members = list_peers(stage, observer)
+        for node in stage.nodes:
+            if node in report.nodes and (node not in members or not stage.machines[node].on):
+                beliefs.setdefault(node, {})[observer] = report.nodes[node]
+    return beliefs
+
+
+def _collect_fencing(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
+    seen: set[str] = set()
+    for node, report in reports.items():
+        fencer, corosync = stage.stacks[node].fencer, stage.stacks[node].corosync
+        for operation in fencer.history() if fencer and corosync else ():
+            if operation.action == "on" or operation.target in seen:
+                continue
+            seen.add(operation.target)
+            if not operation.ended or _is_still_out(stage, operation, report.nodes.get(operation.target, "")):
+                yield _describe_fencing(stage, operation)
+
+
+def _is_still_out(stage: MutableCluster, operation: FenceOperation, state: str) -> bool:
+    """Return whether an ended operation still accounts for the state of its target."""
+    if operation.phase is FencePhase.FAILED:
+        return state == "unclean"
+    if operation.target not in stage.machines or state not in ("offline", "unclean"):
+        return False
+    # A target that has rejoined and left again is absent for another reason.
+    corosync = stage.stacks[operation.owner].corosync
+    peer = corosync.seen.get(operation.target) if corosync else None
+    return peer is None or peer.joined_at <= operation.completed
+
+
+def _describe_fencing(stage: MutableCluster, operation: FenceOperation) -> FencingView:
+    origin = operation.delegate if operation.delegate in stage.machines else operation.owner
+    if operation.phase is FencePhase.FAILED:
+        return FencingView(origin, operation.target, "failed")
+    if operation.phase is FencePhase.DONE:
+        method = "manual" if operation.delegate == HUMAN else "device" if operation.used else "watchdog"
+        return FencingView(origin, operation.target, "done", method, operation.used[-1] if operation.used else "")
+    for assumed in stage.list_pending(events.WatchdogFencingAssumed):
+        if assumed.data.id == operation.id:
+            wait = Countdown("assumed", assumed.time - stage.time, get_watchdog_timeout(stage, operation.owner))
+            return FencingView(origin, operation.target, "pending", "watchdog", countdown=wait)
+    if not operation.steps:
+        return FencingView(origin, operation.target, "pending")
+    due = next((event.time for event in stage.list_pending(events.FenceAgentDue) if event.data.id == operation.id), 0)
+    is_delayed = operation.attempt == 1 and due - stage.time >= _MIN_FENCE_DELAY
+    delay = Countdown("delay", due - stage.time, due - operation.begun) if is_delayed else None
+    return FencingView(origin, operation.target, "pending", "device", operation.steps[0][0].device, delay)
+
+
+def _collect_watchdogs(stage: MutableCluster) -> Iterator[tuple[str, WatchdogView]]:
+    for node in stage.nodes:
+        sbd = stage.stacks[node].sbd
+        if reset := predict_reset(stage, node):
+            left = reset[0] - stage.time
+            timeout = sbd.timeout if sbd else left
+            yield node, WatchdogView(timeout, Countdown("watchdog", left, max(left, timeout)), reset[1])
+        elif sbd is not None and sbd.armed:
+            yield node, WatchdogView(sbd.timeout)
+
+
+def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
+    """Return the shared disks that hold a volume, given its key."""
+    group = storage.groups.get(volume.removeprefix("lv:").rpartition("/")[0]) if volume.startswith("lv:") else None
+    disks = {get_parent_disk(place) for place in (group.places if group else (volume,))}
+    return tuple(disk for disk in SHARED if disk in disks)
+
+
+def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
+    volumes = (*storage.volumes, *(mount.place for mount in storage.attached.values()))
+    for disk in sorted({disk for volume in volumes for disk in _list_shared_disks(storage, volume)}):
+        groups = (group for group in storage.groups.values() if disk in map(get_parent_disk, group.places))
+        lost = sorted(node for node, path in storage.lost if path == disk)
+        yield DiskView(disk, {group.name: group.system_id for group in groups}, tuple(lost))
+
+
+def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
+    for (node, directory), mount in storage.attached.items():
+        disks = _list_shared_disks(storage, mount.place)
+        writers = {name for (name, _), other in storage.attached.items() if other.place == mount.place and not other.readonly}
+        if disks or mount.place.startswith("drbd:"):
+            yield MountView(node, directory, mount.fstype, disks, len(writers) > 1 and mount.fstype not in CLUSTER_TYPES)
+
+
+def _collect_replicas(stage: MutableCluster) -> Iterator[ReplicaView]:
+    for node, machine in stage.machines.items():
+        for resource in drbd.list_resources(machine) if machine.on else ():
+            replica = drbd.load(machine, resource)
+            if replica.role != drbd.DOWN:
+                has_peer = bool(drbd.list_connected_peers(stage, node, resource))
+                connection = "StandAlone" if replica.alone else "Connected" if has_peer else "Connecting"
+                yield ReplicaView(node, resource, replica.role, "UpToDate" if replica.fresh else "Outdated", connection)
+
+
+def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
+    monitors: dict[tuple[str, str], Countdown] = {}
+    for event in (*world.agenda, *world.dormant.values()):
+        if not isinstance(event.data, events.MonitorDue) or (executor := world.stacks[event.node].executor) is None:
+            continue
+        monitor = executor.recurring.get(event.data.name)
+        if monitor is None or monitor.event != event.number:
+            continue
+        # A dormant event keeps the time of the first run that it skipped.
+        left = event.time - world.time if event.time >= world.time else (event.time - world.time) % event.period
+        key = monitor.request.resource.partition(":")[0], event.node
+        if key not in monitors or left < monitors[key].left:
+            monitors[key] = Countdown("monitor", left, monitor.request.interval)
+    return monitors

@@ -1,0 +1,117 @@
+"""The scores and constraints of one resource, as the localized JSON that ``diagram.js`` draws."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Final
+
+from hasim.cib import INFINITY, Cib
+from hasim.explain.scores import describe_score_cause
+from hasim.i18n import translate
+from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker import World
+from hasim.pacemaker.scheduler import Decision, schedule
+from hasim.pacemaker.scheduler.resource import Resource
+from hasim.pacemaker.scheduler.scores import ScoreRecord
+from hasim.views.cluster import Selection
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.constraints import iter_constraints
+from hasim.views.mechanism_labels import serialize_countdown
+from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
+
+MAX_TERMS: Final = 3
+MAX_CONSTRAINTS: Final = 4
+_RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = deque(maxlen=1)
+
+
+def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
+    """Run the scheduler and describe a resource's placement, or return {} if the cluster has no such resource.
+
+    A group is represented by its first member, and a promotable clone by its promotion scores.
+    """
+    current = find_scheduler_input(world)
+    if current is None:
+        return {}
+    decision = _schedule_with_causes(current)
+    matches = [item for top in decision.cluster.resources for item in top.walk() if item.configured_id == name]
+    leaves = [leaf for item in matches for leaf in item.leaves()]
+    if not leaves:
+        return {}
+    top, members = leaves[0].top, list(dict.fromkeys(leaf.configured_id for leaf in leaves))
+    instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
+    records = _find_promotion_scores(decision, top) if top.promotable else _find_scores(decision, instances)
+    online = {node.name for node in decision.cluster.nodes if node.online}
+    lineage = {item.configured_id for item in top.walk()}
+    constraints = list(_list_constraints(current.cib, decision, lineage, lang))
+    return {
+        "time": world.time,
+        "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
+        "members": members,
+        "nodes": {node: _serialize_score(record, lang) for node, record in records.items() if node in online},
+        "constraints": constraints[:MAX_CONSTRAINTS],
+        "omitted": max(0, len(constraints) - MAX_CONSTRAINTS),
+        "monitors": {
+            str(Selection("resource", key)): serialize_countdown(countdown, lang)
+            for key, countdown in build_cluster_view(world).mechanisms.monitors.items()
+            if key[0] == name
+        },
+    }
+
+
+def _schedule_with_causes(current: SchedulerInput) -> Decision:
+    """Run the scheduler, unless the last decision still holds, as it does for most ticks of the clock."""
+    for previous, decision in _RECENT:
+        if previous.cib is current.cib and previous.now <= current.now < (decision.recheck_by or current.now + 1):
+            return decision
+    decision = schedule(current.cib, current.now, explain=True, zone=get_timezone(current.timezone))
+    _RECENT.append((current, decision))
+    return decision
+
+
+def _find_scores(decision: Decision, instances: Iterable[Resource]) -> dict[str, ScoreRecord]:
+    """Return the best final score of any of the instances on each node."""
+    ids = {instance.id for instance in instances}
+    final = {(item.resource, item.node): item for item in decision.scores if item.function and item.resource in ids}
+    return {record.node: record for record in sorted(final.values(), key=lambda record: record.score)}
+
+
+def _find_promotion_scores(decision: Decision, clone: Resource) -> dict[str, ScoreRecord]:
+    ids = {instance.id for instance in clone.children}
+    return {item.node: item for item in decision.scores if not item.function and item.node and item.resource in ids}
+
+
+def _format_signed(score: int, plus: str = "") -> str:
+    return ("−" if score < 0 else plus if score else "") + ("INF" if abs(score) >= INFINITY else str(abs(score)))
+
+
+def _serialize_score(record: ScoreRecord, lang: str) -> dict[str, Any]:
+    causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
+    if record.score <= -INFINITY:  # Nothing outweighs a ban.
+        causes = [cause for cause in causes if cause.score <= -INFINITY][:1]
+    terms = [[_format_signed(cause.score, "+"), describe_score_cause(cause, lang)] for cause in causes[:MAX_TERMS]]
+    if len(causes) > MAX_TERMS:
+        terms.append(["", "…"])
+    return {"total": _format_signed(record.score), "negative": record.score < 0, "terms": terms}
+
+
+def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[dict[str, Any]]:
+    """Yield the colocations and orders that involve a resource. Locations appear as terms of the scores."""
+    for first, second, options in iter_constraints(cib, decision.cluster):
+        if second and options["kind"] in ("colocation", "order") and not options["implicit"] and {first, second} & lineage:
+            yield {"icon": options["kind"], "text": _describe_constraint(first, second, options, lang)}
+
+
+def _describe_constraint(first: str, second: str, options: Mapping[str, Any], lang: str) -> str:
+    def qualify(name: str, option: str) -> str:
+        return name if options[option] in (None, "start", "Started") else f"{name}:{options[option]}"
+
+    if options["kind"] == "order":
+        return translate("diagram.order", lang, first=qualify(first, "first_action"), then=qualify(second, "then_action"))
+    return translate(
+        "diagram.colocation.apart" if options["score"] < 0 else "diagram.colocation",
+        lang,
+        dependent=qualify(first, "rsc_role"),
+        primary=qualify(second, "with_rsc_role"),
+        score=_format_signed(options["score"]),
+    )
