@@ -1,0 +1,145 @@
+"""Take the screenshots of docs/diagram.md by running the lessons up to their key moments.
+
+python -m docs.generators.diagrams docs/images [en|ja]
+"""
+
+import io
+import json
+import os
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import redirect_stdout
+from pathlib import Path
+from typing import Any, NamedTuple
+from unittest.mock import patch
+
+from hasim import Session
+from hasim.lab import Board, kernel
+from hasim.lab.magics import shell
+from hasim.lab.notebook import CELL
+from hasim.views.palette import PALETTE_CSS
+from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT
+from scripts import ROOT, browser
+
+SIZE = 640, 420
+"""The size of the cluster view in pixels, about that of the side panel in a 1440 x 900 window."""
+
+Traits = dict[str, Any]
+
+
+class Moment(NamedTuple):
+    """A lesson, the id of a cell, and a test for the frame of its animation. The last matching frame is used."""
+
+    lesson: str
+    cell: str
+    matches: Callable[[dict[str, Any]], bool] = lambda _: True
+
+
+def has_watchdog_countdown(frame: dict[str, Any]) -> bool:
+    """Return whether a watchdog is about to reset its node."""
+    return any(fact["icon"] == "watchdog" and fact["countdown"] for facts in frame["facts"].values() for fact in facts)
+
+
+MOMENTS = {
+    "failover": Moment("01-failover", "kill-node1-3"),
+    "scores": Moment("05-scores", "wish"),
+    "constraints": Moment("06-together", "ban-app"),
+    "quorum": Moment("09-quorum", "device-cut"),
+    "fencing": Moment("10-fencing", "cut"),
+    "roles": Moment("12-clones", "crash"),
+    "storage": Moment("16-storage", "cut"),
+    "watchdog": Moment("17-watchdog", "unplug", has_watchdog_countdown),
+    "links": Moment("18-links", "first"),
+}
+
+
+def run_cell(source: str, namespace: dict[str, Any]) -> None:
+    """Run a lesson's cell as one animation, without its question and its output."""
+    first, _, body = source.partition("\n")
+    magic, _, arguments = first.partition(" ")
+    if magic == "%%predict":
+        run_cell(body, namespace)
+        return
+    with patch.object(CELL, "is_running", True), redirect_stdout(io.StringIO()):
+        if magic.startswith("%%"):
+            getattr(shell, magic.removeprefix("%%"))(arguments, body + "\n")
+        else:
+            exec(source, namespace)
+        kernel.refresh_stale_boards()
+    if kernel.CURRENT.view is not None:
+        kernel.CURRENT.view.animator.finish()
+
+
+def read_traits(matches: Callable[[dict[str, Any]], bool] = lambda _: True) -> Traits:
+    """Return the traits of the current Board's cluster view, with its animation ending at the matching frame."""
+    assert kernel.CURRENT.view is not None
+    widget = kernel.CURRENT.view.cluster_widget
+    data, frames = widget.view_data, widget.view_data["frames"]
+    frame = [frame for frame in frames if matches(frame)][-1]
+    if frame is not frames[-1]:
+        data = data | {"frames": [frame], "summary": "", "moved": {}}
+    return {"board": "docs", "view_data": data, "scores": widget.scores}
+
+
+def run_lesson(moment: Moment, lang: str = "en") -> Traits:
+    """Run a lesson up to a moment, and return the traits of its cluster view."""
+    notebook = json.loads((ROOT / "notebooks" / lang / f"{moment.lesson}.ipynb").read_text(encoding="utf-8"))
+    namespace: dict[str, Any] = {}
+    with patch("hasim.lab.language", lambda: lang):
+        for cell in notebook["cells"]:
+            if cell["cell_type"] == "code":
+                run_cell("".join(cell["source"]), namespace)
+            if cell["id"] == moment.cell:
+                return read_traits(moment.matches)
+    raise ValueError(f"{moment.lesson} has no cell {moment.cell!r}")
+
+
+def run_large_cluster(nodes: int, resources: int, lang: str = "en") -> Traits:
+    """Power off one node of a large cluster, and return the traits of its cluster view."""
+    kinds = ("web", "db", "app", "nfs", "mail")
+    names = [f"{kinds[index % len(kinds)]}{index // len(kinds) + 1}" for index in range(resources)]
+    lines = ["property stonith-enabled=false", "rsc_defaults resource-stickiness=100"]
+    lines += [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in names]
+    hosts = [f"node{number + 1}" for number in range(nodes)]
+    session = Session("two-servers", nodes=hosts, configure="\n".join(lines), lang=lang)
+    session.settle()
+    Board(session, autosave=False).power("node2", on=False)
+    return read_traits()
+
+
+def collect_scenes(lang: str) -> Iterator[tuple[str, Traits]]:
+    """Yield the name and the traits of each screenshot."""
+    for name, moment in MOMENTS.items():
+        yield name, run_lesson(moment, lang)
+    for nodes, resources in ((5, 20), (16, 100)):
+        yield f"{nodes}-nodes", run_large_cluster(nodes, resources, lang)
+
+
+def show_scene(page: Any, traits: Traits, size: tuple[int, int] = SIZE) -> None:
+    """Render a cluster view that fills a page of the given size."""
+    script = CLUSTER_VIEW_SCRIPT.replace("export default { render };", "")
+    page.set_viewport_size({"width": size[0], "height": size[1]})
+    page.set_content(f'<style>{PALETTE_CSS}{CLUSTER_VIEW_CSS}</style><body style="margin: 0; height: 100vh"></body>')
+    model = "{ get: (name) => traits[name], on() {}, off() {} }"
+    page.evaluate(f"(traits) => {{ {script}; render({{ model: {model}, el: document.body }}); }}", traits)
+
+
+def main() -> None:
+    """Write one PNG file per scene."""
+    from PIL import Image
+
+    folder, lang = Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else "en"
+    with tempfile.TemporaryDirectory() as name:
+        os.chdir(name)  # Boards save their sessions in the working directory.
+        scenes = dict(collect_scenes(lang))
+        with browser.open_page(Path(name)) as page:
+            page.emulate_media(reduced_motion="reduce")
+            for scene, traits in scenes.items():
+                show_scene(page, traits)
+                image = Image.open(io.BytesIO(page.screenshot())).convert("RGB")
+                image.quantize(256, Image.Quantize.FASTOCTREE).save(folder / f"diagram-{scene}.png", optimize=True)
+
+
+if __name__ == "__main__":
+    main()
