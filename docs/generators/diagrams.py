@@ -42,7 +42,7 @@ def has_watchdog_countdown(frame: dict[str, Any]) -> bool:
 
 
 MOMENTS = {
-    "failover": Moment("01-failover", "kill-node1-3"),
+    "failover": Moment("01-failover", "kill-3"),
     "scores": Moment("05-scores", "wish"),
     "constraints": Moment("06-together", "ban-app"),
     "quorum": Moment("09-quorum", "device-cut"),
@@ -79,7 +79,7 @@ def read_traits(matches: Callable[[dict[str, Any]], bool] = lambda _: True) -> T
     frame = [frame for frame in frames if matches(frame)][-1]
     if frame is not frames[-1]:
         data = data | {"frames": [frame], "summary": "", "moved": {}}
-    return {"board": "docs", "view_data": data, "scores": widget.scores}
+    return {"board": "docs", "view_data": data, "scores": widget.scores if frame is frames[-1] else {}}
 
 
 def run_lesson(moment: Moment, lang: str = "en") -> Traits:

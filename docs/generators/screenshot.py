@@ -11,7 +11,7 @@ from typing import Any
 
 from scripts import ROOT, browser
 
-LAST = "kill-node1-3"
+LAST = "kill-3"
 """The cell of lesson 1 after which httpd has gone to the other node."""
 
 RUN_TO = """async (id) => {

@@ -58,6 +58,7 @@ NODE_COLORS: Final = {
     "standby": LIGHT.warning,
     "maintenance": LIGHT.warning,
     "pending": LIGHT.warning,
+    "inquorate": LIGHT.warning,
     "unclean": LIGHT.error,
     "fencing": LIGHT.error,
 }
@@ -259,7 +260,7 @@ class _SvgRenderer:
     def _draw_nodes(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
             states = [_find_node(frame, name) for frame in self._frames]
-            labels = [node and (node.display_state, label_node(node, self._lang), node.dc) for node in states]
+            labels = [node and (_classify_node(node), label_node(node, self._lang), node.dc) for node in states]
             for (state, label, dc), mask in self._list_variants(labels):
                 is_up, name_width = state in NODE_COLORS, _measure_text(name, 16, bold=True)
                 dashes = "" if is_up else "7 5"
@@ -374,6 +375,10 @@ class _SvgRenderer:
 
 def _find_node(frame: AnimationFrame, name: str) -> NodeView | None:
     return next((node for node in frame.view.nodes if node.name == name), None)
+
+
+def _classify_node(node: NodeView) -> str:
+    return "inquorate" if node.display_state == "online" and node.quorate is False else node.display_state
 
 
 def _count_instances(frame: AnimationFrame, node: str) -> int:

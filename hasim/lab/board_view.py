@@ -9,7 +9,9 @@ from hasim.i18n import translate
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
+from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.overflow_menu import list_overflow_items
+from hasim.lab.model.score_subject import ScoreSubject
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import get_cell_id
 from hasim.lab.panels.plots import PlotsPanel
@@ -47,6 +49,10 @@ class BoardView:
         self.outage_search = OutageSearchPanel(controller)
         self.plots = PlotsPanel(controller)
         self.panels = PanelArea(controller, {"plots": self.plots, "outages": self.outage_search}, self._create_panel)
+        self._score_subject = ScoreSubject(controller)
+        self.cluster_widget.observe(self._on_scores, "scores")
+        controller.observe(self._on_selected, "selected")
+        controller.observe(lambda _: self._update_scores(), "ticks")
         controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.
         self.toolbar = Toolbar(controller)
         controller.observe(lambda _: self.panels.refresh(), "revision")
@@ -82,7 +88,12 @@ class BoardView:
         if pick == OVERFLOW:
             self._listener.show_menu(pick, translate("live.more", lang), self._list_items(pick), lang)
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
-            title = format_menu_title(controller, Selection.parse(pick))
+            selection = Selection.parse(pick)
+            if selection.kind == "resource" and selection.names[0] in list_movable(controller.session):
+                controller.selected = selection.names[0]
+                self._score_subject.choose(selection.names[0])  # It may have been selected already.
+                self._update_scores()
+            title = format_menu_title(controller, selection)
             self._listener.show_menu(pick, title, self._list_items(pick), lang)
 
     def run_menu_item(self, pick: str, key: str) -> None:
@@ -137,9 +148,30 @@ class BoardView:
             if controller.hidden:
                 self.animator.show_question(translate("teach.veil", lang))
             else:
-                self.animator.show(controller.session, self.title)
+                self._score_subject.follow_constraints()
+                with self.cluster_widget.hold_sync():
+                    self.animator.show(controller.session, self.title)
+                    self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
+
+    def _update_scores(self) -> None:
+        """Show the scores of the chosen resource, unless they would reveal a hidden result."""
+        controller, resource = self.controller, self._score_subject.resource
+        if not resource:
+            self.cluster_widget.scores = {}
+        elif not controller.has_hidden_steps:
+            from hasim.views.score_overlay import build_score_overlay  # not needed for the first view
+
+            self.cluster_widget.scores = build_score_overlay(controller.session.world, resource, controller.lang)
+
+    def _on_selected(self, change: dict[str, Any]) -> None:
+        self._score_subject.follow_selection(change)
+        self._update_scores()
+
+    def _on_scores(self, change: dict[str, Any]) -> None:
+        if not change["new"]:
+            self._score_subject.choose("")
 
     def _on_progress(self, _: object) -> None:
         if not self.controller.hidden:
@@ -151,6 +183,7 @@ class BoardView:
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:
         """Discard the panels if the new session may have other nodes."""
         controller = self.controller
+        self._score_subject = ScoreSubject(controller)
         if has_same_start(change["old"].current.header, controller.session.header):
             return
         controller.player.stop()

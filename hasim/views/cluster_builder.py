@@ -243,7 +243,7 @@ def _collect_client(world: World) -> ClientView | None:
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:
-    """Yield gateways, the quorum device, SBD storage, unreachable hosts and the hosts that the configuration mentions."""
+    """Yield gateways, the quorum device, SBD storage, unreachable hosts and hosts that the configuration names."""
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
     storage = set(list_sbd_storage(world).values())

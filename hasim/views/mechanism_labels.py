@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import ceil
+from textwrap import shorten
 from typing import Any, Final, TypeAlias
 
 from hasim.i18n import format_list, translate
@@ -13,6 +14,7 @@ from hasim.views.mechanisms import Countdown, DiskView, FencingView, VoteCount
 
 _Json: TypeAlias = dict[str, Any]
 _MAX_LISTED_LINKS: Final = 4
+_MAX_REASON_LENGTH: Final = 110
 
 
 def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
@@ -20,6 +22,8 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
     mechanisms = view.mechanisms
     groups = _group_nodes(view)
     is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
+    counts = (next((mechanisms.votes[name] for name in group if name in mechanisms.votes), None) for group in groups)
+    is_contested = sum(count is not None and (count.quorate or count.policy == "ignore") for count in counts) > 1
     devices = [_serialize_host(view, host, lang) for host in view.hosts]
     devices += [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
     dead = ((item.resource.id, item.node.name) for item in view.instances if item.state == "dead")
@@ -35,7 +39,9 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> _Json:
             {"origin": item.origin, "target": item.target, "phase": item.phase, "via": _find_address(view, item)}
             for item in mechanisms.fencing
         ],
-        "warning": translate("diagram.fencing.disabled", lang) if is_split and not mechanisms.fencing_enabled else "",
+        "warning": translate("diagram.fencing.disabled", lang)
+        if is_contested and not mechanisms.fencing_enabled
+        else "",
         "monitors": {
             str(Selection("resource", key)): serialize_countdown(mechanisms.monitors[key], lang)
             for key in dead
@@ -70,7 +76,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
     timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
     # In a healthy pair without a quorum device, votes decide nothing.
-    matters = votes is not None and (is_split or votes.expected > 2 or not votes.quorate)
+    matters = votes is not None and (is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate)
     return {
         "nodes": names,
         "votes": _serialize_votes(votes, lang) if votes and matters else None,
@@ -115,6 +121,11 @@ def _create_fact(icon: str, tone: str, text: str, countdown: _Json | None = None
 def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]:
     """Yield the lines at the bottom of a node's card."""
     mechanisms, name = view.mechanisms, node.name
+    for failure in mechanisms.failures:
+        if failure.node == name:
+            text = translate("diagram.failure", lang, resource=failure.resource, operation=failure.operation)
+            reason = shorten(failure.reason, _MAX_REASON_LENGTH, placeholder=" …")
+            yield _create_fact("failure", "error", f"{text}: {reason}" if reason else text)
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
         if name in unplugged:
@@ -136,7 +147,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
             yield _create_fact("belief", "warning", translate("diagram.belief.offline", lang, node=observer))
     for item in fencing:
         key = ".".join(filter(None, ("diagram.fencing", item.phase, item.method)))
-        text = translate(key, lang, node=item.origin, device=item.device)
+        text = translate(key, lang, node=item.origin, device=item.device, action=item.action)
         yield _create_fact("fence", "error", text, serialize_countdown(item.countdown, lang))
 
 
@@ -195,7 +206,9 @@ def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> _Json:
     running = _list_running(view)
     mounts = [mount for mount in view.mechanisms.mounts if disk.path in mount.disks]
     wires = dict.fromkeys(running, "") | {mount.node: "conflict" if mount.unsafe else "mounted" for mount in mounts}
-    notes = [translate("diagram.disk.owner", lang, group=group, node=node) for group, node in disk.owners.items() if node]
+    notes = [
+        translate("diagram.disk.owner", lang, group=group, node=node) for group, node in disk.owners.items() if node
+    ]
     is_unsafe = any(mount.unsafe for mount in mounts)
     return {
         "name": disk.path,

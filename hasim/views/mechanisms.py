@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from itertools import combinations
 from typing import Final
 
+from hasim.cib import INFINITY
 from hasim.cib.value_parsing import parse_boolean
 from hasim.linux import drbd
 from hasim.linux.storage.disks import SHARED, DiskStorage, get_parent_disk
@@ -20,7 +21,8 @@ from hasim.pacemaker.corosync.totem import can_communicate, count_links
 from hasim.pacemaker.corosync.votequorum import count_device_votes
 from hasim.pacemaker.daemon_state import list_peers
 from hasim.pacemaker.daemons.controller import get_cluster_option
-from hasim.pacemaker.fencing.operation import HUMAN
+from hasim.pacemaker.fencing.devices import find_device, plan_next_level
+from hasim.pacemaker.fencing.operation import HUMAN, can_self_fence
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 from hasim.pacemaker.sbd.inquisitor import predict_reset
 from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
@@ -67,6 +69,17 @@ class FencingView:
     method: str = ""
     device: str = ""
     countdown: Countdown | None = None
+    action: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FatalFailure:
+    """A failed operation that has set a fail count to INFINITY, and the agent's exit reason."""
+
+    node: str
+    resource: str
+    operation: str
+    reason: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,6 +141,7 @@ class Mechanisms:
         The state of a node according to the DC of each other partition that can act on it.
     fencing : tuple of FencingView
     fencing_enabled : bool
+    failures : tuple of FatalFailure
     watchdogs : mapping of str to WatchdogView
     disks, mounts, replicas : tuple of DiskView, MountView and ReplicaView
     monitors : mapping of (str, str) to Countdown
@@ -142,6 +156,7 @@ class Mechanisms:
     beliefs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     fencing: tuple[FencingView, ...] = ()
     fencing_enabled: bool = True
+    failures: tuple[FatalFailure, ...] = ()
     watchdogs: Mapping[str, WatchdogView] = field(default_factory=dict)
     disks: tuple[DiskView, ...] = ()
     mounts: tuple[MountView, ...] = ()
@@ -170,6 +185,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         beliefs=_collect_beliefs(stage, reports),
         fencing=tuple(_collect_fencing(stage, reports)),
         fencing_enabled=parse_boolean(fencing_enabled) is not False,
+        failures=tuple(_collect_failures(stage, reports)),
         watchdogs=dict(_collect_watchdogs(stage)),
         disks=tuple(_collect_disks(world.storage)),
         mounts=tuple(_collect_mounts(world.storage)),
@@ -212,17 +228,13 @@ def _collect_membership_timers(stage: MutableCluster) -> Iterator[tuple[str, Cou
 def _collect_beliefs(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
     # A partition without quorum cannot act on its beliefs, so they only matter if there is no other.
     quorate = {name: report for name, report in reports.items() if report.quorate} or reports
-    observers = {
-        name: report
-        for name, report in quorate.items()
-        if name == (report.dc if report.dc in reports and report.dc in list_peers(stage, name) else None)
-        or (report.dc not in reports and list_peers(stage, name)[:1] == [name])
-    }
+    observers = {tuple(list_peers(stage, name)): name for name in reversed(list(quorate))}
+    observers |= {tuple(list_peers(stage, name)): name for name, report in quorate.items() if report.dc == name}
     beliefs: dict[str, dict[str, str]] = {}
-    for observer, report in observers.items():
-        members = list_peers(stage, observer)
+    for members, observer in observers.items():
+        report = reports[observer]
         for node in stage.nodes:
-            if node in report.nodes and (node not in members or not stage.machines[node].on):
+            if node != observer and node in report.nodes and (node not in members or not stage.machines[node].on):
                 beliefs.setdefault(node, {})[observer] = report.nodes[node]
     return beliefs
 
@@ -257,17 +269,39 @@ def _describe_fencing(stage: MutableCluster, operation: FenceOperation) -> Fenci
         return FencingView(origin, operation.target, "failed")
     if operation.phase is FencePhase.DONE:
         method = "manual" if operation.delegate == HUMAN else "device" if operation.used else "watchdog"
-        return FencingView(origin, operation.target, "done", method, operation.used[-1] if operation.used else "")
-    for assumed in stage.list_pending(events.WatchdogFencingAssumed):
-        if assumed.data.id == operation.id:
-            wait = Countdown("assumed", assumed.time - stage.time, get_watchdog_timeout(stage, operation.owner))
-            return FencingView(origin, operation.target, "pending", "watchdog", countdown=wait)
-    if not operation.steps:
-        return FencingView(origin, operation.target, "pending")
-    due = next((event.time for event in stage.list_pending(events.FenceAgentDue) if event.data.id == operation.id), 0)
-    is_delayed = operation.attempt == 1 and due - stage.time >= _MIN_FENCE_DELAY
-    delay = Countdown("delay", due - stage.time, due - operation.begun) if is_delayed else None
-    return FencingView(origin, operation.target, "pending", "device", operation.steps[0][0].device, delay)
+        device = operation.used[-1] if operation.used else ""
+        return FencingView(origin, operation.target, "done", method, device, action=operation.action)
+    return _describe_pending_fencing(stage, operation, origin)
+
+
+def _describe_pending_fencing(stage: MutableCluster, operation: FenceOperation, origin: str) -> FencingView:
+    """Describe an operation in progress. One that was just requested is described by the device that it will use."""
+    target, is_new = operation.target, operation.phase is FencePhase.QUERYING
+    steps = plan_next_level(stage, operation)[1] if is_new else operation.steps
+    due = {event.data.id: event.time for event in stage.list_pending(events.FenceAgentDue)}
+    due |= {event.data.id: event.time for event in stage.list_pending(events.WatchdogFencingAssumed)}
+    left = due.get(operation.id, stage.time) - stage.time
+    if not steps:
+        if not can_self_fence(stage, operation.owner, target):
+            return FencingView(origin, target, "pending")
+        wait = get_watchdog_timeout(stage, operation.owner)
+        return FencingView(origin, target, "pending", "watchdog", "", Countdown("assumed", left or wait, wait))
+    attempt = steps[0][0]
+    if is_new and operation.delay >= 0 and (device := find_device(stage, attempt.peer, attempt.device)):
+        left = operation.delay + device.delay(target, operation.id)
+    is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY
+    delay = Countdown("delay", left, stage.time + left - operation.begun) if is_delayed else None
+    return FencingView(attempt.peer, target, "pending", "device", attempt.device, delay)
+
+
+def _collect_failures(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> Iterator[FatalFailure]:
+    for node, report in reports.items():
+        controller = stage.stacks[node].controller
+        for resource, counts in report.failcounts.items():
+            history = controller.history.get(resource) if controller and counts.get(node, 0) >= INFINITY else None
+            for entry in history.children if history else ():
+                if entry.id.endswith("_last_failure_0") and entry.get("operation") != "monitor":
+                    yield FatalFailure(node, resource, entry.get("operation") or "", entry.get("exit-reason") or "")
 
 
 def _collect_watchdogs(stage: MutableCluster) -> Iterator[tuple[str, WatchdogView]]:
@@ -299,9 +333,13 @@ def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
 def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
     for (node, directory), mount in storage.attached.items():
         disks = _list_shared_disks(storage, mount.place)
-        writers = {name for (name, _), other in storage.attached.items() if other.place == mount.place and not other.readonly}
+        writers = {
+            name for (name, _), other in storage.attached.items() if other.place == mount.place and not other.readonly
+        }
         if disks or mount.place.startswith("drbd:"):
-            yield MountView(node, directory, mount.fstype, disks, len(writers) > 1 and mount.fstype not in CLUSTER_TYPES)
+            yield MountView(
+                node, directory, mount.fstype, disks, len(writers) > 1 and mount.fstype not in CLUSTER_TYPES
+            )
 
 
 def _collect_replicas(stage: MutableCluster) -> Iterator[ReplicaView]:

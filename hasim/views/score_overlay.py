@@ -45,7 +45,6 @@ def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
     lineage = {item.configured_id for item in top.walk()}
     constraints = list(_list_constraints(current.cib, decision, lineage, lang))
     return {
-        "time": world.time,
         "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
         "members": members,
         "nodes": {node: _serialize_score(record, lang) for node, record in records.items() if node in online},
@@ -98,7 +97,12 @@ def _serialize_score(record: ScoreRecord, lang: str) -> dict[str, Any]:
 def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[dict[str, Any]]:
     """Yield the colocations and orders that involve a resource. Locations appear as terms of the scores."""
     for first, second, options in iter_constraints(cib, decision.cluster):
-        if second and options["kind"] in ("colocation", "order") and not options["implicit"] and {first, second} & lineage:
+        if (
+            second
+            and options["kind"] in ("colocation", "order")
+            and not options["implicit"]
+            and {first, second} & lineage
+        ):
             yield {"icon": options["kind"], "text": _describe_constraint(first, second, options, lang)}
 
 
@@ -107,7 +111,9 @@ def _describe_constraint(first: str, second: str, options: Mapping[str, Any], la
         return name if options[option] in (None, "start", "Started") else f"{name}:{options[option]}"
 
     if options["kind"] == "order":
-        return translate("diagram.order", lang, first=qualify(first, "first_action"), then=qualify(second, "then_action"))
+        return translate(
+            "diagram.order", lang, first=qualify(first, "first_action"), then=qualify(second, "then_action")
+        )
     return translate(
         "diagram.colocation.apart" if options["score"] < 0 else "diagram.colocation",
         lang,

@@ -6,16 +6,24 @@ from typing import Final
 from hasim.i18n import translate
 
 _STATIC: Final = Path(__file__).with_name("static")
-CLUSTER_VIEW_SCRIPT: Final = "".join(
-    (_STATIC / name).read_text(encoding="utf-8") for name in ("caption.js", "cluster_view.js")
-)
-CLUSTER_VIEW_CSS: Final = "".join(
-    (_STATIC / name).read_text(encoding="utf-8") for name in ("caption.css", "cluster_view.css")
-)
+
+
+def _concatenate(*names: str) -> str:
+    return "".join((_STATIC / name).read_text(encoding="utf-8") for name in names)
+
+
+CLUSTER_VIEW_SCRIPT: Final = _concatenate("diagram.js", "caption.js", "cluster_view.js")
+CLUSTER_VIEW_CSS: Final = _concatenate("cluster_view.css", "caption.css", "diagram.css")
 
 
 def get_labels(lang: str) -> dict[str, str]:
     """Return the fixed texts of the cluster view."""
-    keys = {name: name for name in ("region", "gateway", "network", "hint", "events")}
+    keys = {name: name for name in ("region", "network", "hint", "events")}
     keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again", "download": "keep"}
-    return {name: translate(f"live.{key}", lang) for name, key in keys.items()}
+    labels = {name: translate(f"live.{key}", lang) for name, key in keys.items()}
+    labels |= {name: translate(f"diagram.{name}", lang) for name in ("group", "clone", "cut", "up")}
+    return labels | {
+        "link": translate("diagram.link", lang, number="#"),
+        "score_rule": translate("diagram.scores.rule", lang),
+        "hide_scores": translate("diagram.scores.hide", lang),
+    }

@@ -2,7 +2,7 @@
 
 const viewData = JSON.parse(document.getElementById("view-data").textContent);
 const container = document.getElementById("cluster-view");
-const model = { get: (name) => (name === "view_data" ? viewData : "incident"), on() {}, off() {}, send() {} };
+const model = { get: (name) => ({ view_data: viewData, board: "incident", scores: {} })[name], on() {}, off() {}, send() {} };
 render({ model, el: container });
 container.querySelector(".hs-view").after(document.getElementById("plot"));
 container.querySelector(".hs-view").after(container.querySelector(".hs-replay")); // the transitions replace the list of events

@@ -38,6 +38,8 @@ class ClusterWidget(anywidget.AnyWidget):
     _css = CLUSTER_VIEW_CSS + load_css("large_mode")
     board = traitlets.Unicode().tag(sync=True)
     view_data = traitlets.Dict().tag(sync=True)
+    scores = traitlets.Dict().tag(sync=True)
+    """The result of `build_score_overlay`. The page clears it when the user hides the scores."""
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
@@ -187,9 +189,16 @@ class ClusterAnimator:
 
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:
-    """Return the previous node of each instance that moved from one single node to another."""
+    """Return the previous node of each instance that moved from one single node to another, or took over a role."""
     old, new = _group_nodes_by_key(before), _group_nodes_by_key(after)
-    return {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
+    moved = {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
+    promoted = {item.resource.id: item.node.name for item in before.instances if item.role == "Promoted"}
+    roles = {(item.resource.id, item.node.name): item.role for item in before.instances}
+    for item in after.instances:
+        name = item.resource.id
+        if item.role == "Promoted" and name in promoted and roles.get((name, item.node.name)) != "Promoted":
+            moved[item.key] = promoted[name]
+    return moved
 
 
 def _group_nodes_by_key(view: ClusterView) -> dict[str, list[str]]:

@@ -8,8 +8,8 @@ from typing import Any, Final
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
-from hasim.views.mechanism_labels import serialize_mechanisms
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
+from hasim.views.mechanism_labels import serialize_mechanisms
 
 
 def describe_outage(view: cluster.ClusterView, lang: str) -> str:
@@ -89,6 +89,11 @@ def _serialize_node(
         for instance in stopped
         if instance.node.name == node.name
     ]
+    allowed = {
+        item.id
+        for item in view.resources
+        if node.name in item.fail_counts and node.name not in item.banned and not item.has_reached_threshold(node.name)
+    }
     return {
         "name": node.name,
         "state": node.display_state,
@@ -102,7 +107,12 @@ def _serialize_node(
         "selection": str(cluster.Selection("node", (node.name,))),
         "resources": resources,
         "restrictions": [
-            {"id": name, "note": note, "selection": str(cluster.Selection("resource", (name, node.name)))}
+            {
+                "id": name,
+                "note": note,
+                "allowed": name in allowed,
+                "selection": str(cluster.Selection("resource", (name, node.name))),
+            }
             for name, note in list_restrictions(view, node.name, lang)
         ],
     }
@@ -114,7 +124,7 @@ def _serialize_instance(instance: cluster.InstanceView, lang: str) -> dict[str, 
         "key": instance.key,
         "kind": instance.resource.kind,
         "group": instance.resource.group,
-        "cloned": instance.resource.cloned,
+        "clone": instance.resource.parents[0] if instance.resource.cloned else "",
         "role": label_role(instance),
         "css_class": _CSS_CLASSES[instance.state],
         "untracked": instance.state == "untracked",

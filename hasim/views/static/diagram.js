@@ -18,17 +18,20 @@ const ICONS = {
   belief: "M2 12c4-9 16-9 20 0-4 9-16 9-20 0zM12 9a3 3 0 1 0 0 6 3 3 0 0 0 0-6z",
   cut: "M6 3a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM6 15a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM8.2 8.2 21 20M8.2 15.8 21 4",
   colocation: "M10 7H7a5 5 0 0 0 0 10h3M14 7h3a5 5 0 0 1 0 10h-3M8 12h8",
+  failure: "M12 3 2 21h20zM12 10v5M12 18h.01",
   order: "M3 12h17M14 6l6 6-6 6",
 };
 ICONS.sbd = ICONS.disk;
-/** From the most detailed to the most compact. `smallest` is a fraction of the largest font size, `card` a width in em. */
+/** From the most detailed to the most compact. `smallest` is a fraction of the usual font size. */
 const DENSITIES = [
-  { name: "full", smallest: 0.72, card: 11 },
-  { name: "compact", smallest: 0.62, card: 9.5 },
-  { name: "minimal", smallest: 0.3, card: 8.5 },
+  { name: "full", smallest: 0.72 },
+  { name: "compact", smallest: 0.62 },
+  { name: "minimal", smallest: 0.3 },
 ];
 const FONT_SIZE = 15; // px
 const LINES_PER_WINDOW = 18; // limits the font size in large mode
+const MIN_CARD_WIDTH = 100; // px, for all nodes to stand in one row
+const CARD_ASPECT = 1.5;
 const MAX_VOTE_MARKS = 9;
 
 const createElement = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
@@ -70,14 +73,14 @@ function createCountdown(countdown) {
   return element;
 }
 
-// The following functions take a scene: {frame, labels, moved, scores, hasScores, hideScores}.
+// The following functions take a scene: {frame, labels, moved, scores, hasScores, hideScores, isResult}.
 
-function createResource({ id, key, kind, role, note, cloned, selection, css_class: cssClass }, scene) {
+function createResource({ id, key, kind, role, note, clone, selection, css_class: cssClass }, scene) {
   const origin = scene.moved[key], isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = scene.frame.monitors[selection] || (scene.hasScores && scene.scores.monitors[selection]);
-  const flags = { clone: cloned, promoted: isPromoted, moved: origin, selected: scene.scores.members?.includes(id) };
+  const flags = { clone, promoted: isPromoted, moved: origin, selected: scene.scores.members?.includes(id) };
   const element = createBox(["hs-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
-    createIcon(kind), createText("hs-id", id), createText("hs-role", role), createText("hs-tag", cloned && !role && scene.labels.clone),
+    createIcon(kind), createText("hs-id", id), createText("hs-tag", clone && `${scene.labels.clone} ${role && clone}`), createText("hs-role", role),
     createText("hs-origin", origin && `← ${origin}`), createElement("span", "hs-note", note), createCountdown(monitor));
   element.dataset.key = key;
   element.title = id;
@@ -97,11 +100,12 @@ function createResources(resources, scene) {
 }
 
 /** Create the row of a resource that has failed on a node or is banned from it. */
-const createRestriction = ({ id, note, selection }) =>
-  makeSelectable(createBox("hs-restriction", createText("", `⊘ ${id}`), createText("hs-note", note)), selection, `${id}: ${note}`);
+const createRestriction = ({ id, note, allowed, selection }) => makeSelectable(
+  createBox(`hs-restriction ${allowed ? "allowed" : ""}`, createText("", allowed ? id : `⊘ ${id}`), createText("hs-note", note)),
+  selection, `${id}: ${note}`);
 
 const createFact = ({ icon, tone, text, countdown }) =>
-  createBox(`hs-fact ${tone}`, createIcon(icon), createBox("", createText("hs-fact-text", `${text} `), createCountdown(countdown)));
+  createBox(`hs-fact ${icon} ${tone}`, createIcon(icon), createBox("", createText("hs-fact-text", `${text} `), createCountdown(countdown)));
 
 function createScore({ total, negative, terms }, scene) {
   const rows = terms.map(([value, text]) => createBox("hs-term", createElement("b", "", value), createText("", text)));
@@ -132,7 +136,7 @@ function createPartitionLabel(frame, index) {
 function createNode(node, scene) {
   const { frame } = scene, isGrid = hasManyNodes(frame), index = findPartition(frame, node.name);
   const partition = !isGrid && frame.partitions?.[index], score = scene.scores.nodes?.[node.name];
-  const state = isGrid && node.state === "online" ? node.short_label : node.label;
+  const state = isGrid && ["online", "fencing"].includes(node.state) ? node.short_label : node.label;
   const header = createBox("hs-node-header", (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
     createElement("b", "hs-name", node.name), node.dc && createElement("abbr", "hs-dc", "DC"), createText("hs-state", state));
   const footer = createBox("hs-footer", ...(frame.facts[node.name] || []).map(createFact), createCountdown(partition?.countdown),
@@ -224,7 +228,7 @@ function createDiagram(scene) {
   const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hs-host missing", createIcon("fence"), frame.warning)];
   const hasArc = frame.fencing.some(({ via }) => !via || hasManyNodes(frame));
   return createBox(`hs-diagram ${hasArc ? "with-arc" : ""}`, client, createNodes(scene), hasManyNodes(frame) && frame.partitions && createNetwork(scene),
-    devices.some(Boolean) && createBox("hs-hosts", ...devices), createInactive(scene), createLegend(scene));
+    devices.some(Boolean) && createBox(`hs-hosts ${devices.filter(Boolean).length > 4 ? "crowded" : ""}`, ...devices), createInactive(scene), createLegend(scene));
 }
 
 /** Connect the client, the nodes and the devices. The diagram must already be laid out. */
@@ -258,7 +262,8 @@ function drawWires(diagram, frame) {
     } else if (card) addCurve([client.x, client.bottom], [card.x, card.top], className);
   }
 
-  frame.devices.forEach(({ name, wires }, index) => {
+  frame.devices.forEach(({ name, icon, wires }, index) => {
+    const hasIdleWires = frame.devices.length === 1 || ["disk", "quorum"].includes(icon); // more would only cross each other
     const host = locate(`[data-host="${CSS.escape(name)}"]`), position = (index + 1) / (frame.devices.length + 1);
     const fencing = !isGrid && frame.fencing.filter(({ via }) => via === name);
     for (const { name: node } of isOneRow ? nodes : []) { // otherwise the wires would run behind other cards
@@ -269,7 +274,7 @@ function drawWires(diagram, frame) {
       if (operation && operation.phase !== "failed") {
         addCurve(isTarget ? [from[0], from[1] + 0.6 * em] : from, to, `fence ${operation.phase}`);
         if (isTarget) addArrowhead(from, -1);
-      } else if (node in wires && (wires[node] || !isGrid)) addCurve(from, to, wires[node]);
+      } else if (node in wires && (isGrid ? !["", "lost"].includes(wires[node]) : wires[node] || hasIdleWires)) addCurve(from, to, wires[node]);
     }
   });
 
@@ -292,7 +297,7 @@ function drawWires(diagram, frame) {
 /** Apply a density and a font size, and return whether the diagram then fits into the view. */
 function applyScale(view, diagram, { density, size }) {
   const count = diagram.querySelectorAll(".many > .hs-node").length, width = view.clientWidth;
-  const rows = Math.ceil(count / Math.max(1, Math.floor(width / size / DENSITIES[density].card)));
+  const rows = count <= 5 && width >= count * MIN_CARD_WIDTH ? 1 : Math.round(Math.sqrt(count * CARD_ASPECT * view.clientHeight / width)) || 1;
   diagram.dataset.density = DENSITIES[density].name;
   diagram.style.cssText = `font-size:${size}px;--columns:${Math.ceil(count / rows) || 1};--height:${view.clientHeight}px`;
   return diagram.offsetHeight <= view.clientHeight && diagram.scrollWidth <= width;
@@ -314,7 +319,7 @@ function fitDiagram(view, diagram, limit, largest) {
   }
 }
 
-/** Return the functions that show scenes in the element `view`. The scale only shrinks until it is reset. */
+/** Return the functions that show scenes in the element `view`. During an animation, the scale only shrinks. */
 function connectDiagram(view) {
   let scale = null, shown = "";
   const getLargest = () => (view.closest(".hasim-large") ? Math.round(innerHeight / LINES_PER_WINDOW) : FONT_SIZE);
@@ -333,10 +338,16 @@ function connectDiagram(view) {
     }
   }
 
+  /** Enlarge the diagram at rest if the frames before it have made it much smaller than it could be. */
+  function enlarge(diagram) {
+    const best = fitDiagram(view, diagram, { density: 0, size: getLargest() }, getLargest());
+    if (!scale || best.density < scale.density || best.size > 1.1 * scale.size) scale = best;
+  }
+
   /** Draw a scene. An unchanged one keeps its elements, and a changed one the focus. */
   function show(scene, animate) {
-    const { time, clock, text, duration, ...picture } = scene.frame;
-    const key = JSON.stringify([picture, scene.moved, { ...scene.scores, time: 0 }, scene.hasScores]);
+    const { time, clock, text, duration, events, ...picture } = scene.frame;
+    const key = JSON.stringify([picture, scene.moved, scene.scores, scene.hasScores]);
     const previousBoxes = animate ? measureResources() : new Map();
     if (key !== shown || !view.querySelector(".hs-diagram")) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => view.querySelector(selector)?.dataset.hasimSelection);
@@ -346,6 +357,7 @@ function connectDiagram(view) {
       find(expanded)?.setAttribute("aria-expanded", "true");
       shown = key;
     }
+    if (scene.isResult) enlarge(view.firstChild);
     fit(view.firstChild);
     drawWires(view.firstChild, scene.frame);
     for (const animation of view.getAnimations({ subtree: true })) if (animation instanceof CSSAnimation) animation.startTime = 0;
