@@ -77,7 +77,7 @@ function createCountdown(countdown) {
 
 function createResource({ id, key, kind, role, note, clone, selection, css_class: cssClass }, scene) {
   const origin = scene.moved[key], isPromoted = ["Promoted", "Master"].includes(role);
-  const monitor = scene.frame.monitors[selection] || (scene.hasScores && scene.scores.monitors[selection]);
+  const monitor = scene.frame.monitors[selection] || (scene.hasScores && scene.scores.monitors?.[selection]);
   const flags = { clone, promoted: isPromoted, moved: origin, selected: scene.scores.members?.includes(id) };
   const element = createBox(["hs-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
     createIcon(kind), createText("hs-id", id), createText("hs-tag", clone && `${scene.labels.clone} ${role && clone}`), createText("hs-role", role),
