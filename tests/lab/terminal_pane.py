@@ -76,6 +76,10 @@ class PaneDriver:
         """Wait until the screen ends with the text, apart from trailing spaces."""
         self._wait_for("screen.trimEnd().endsWith(text)", text.rstrip())
 
+    def wait_for_screen(self, text: str) -> None:
+        """Wait until the screen shows only the text."""
+        self._wait_for("screen === text", text)
+
     def _wait_for(self, condition: str, text: str) -> None:
         from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
 

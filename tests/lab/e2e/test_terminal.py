@@ -1,0 +1,124 @@
+"""The Terminal tab in a browser."""
+
+from typing import Any
+
+import pytest
+
+from scripts import browser
+from tests.lab.e2e.test_accessibility import faults
+from tests.lab.journey import Journey
+from tests.lab.terminal_pane import PaneDriver
+
+pytestmark = pytest.mark.browser
+
+PROMPT = "[root@node1 ~]#"
+HOLD_REQUESTS = """() => {
+  const send = WebSocket.prototype.send, held = [];
+  WebSocket.prototype.send = function (data) { held.push(() => send.call(this, data)); };
+  window.releaseRequests = () => { WebSocket.prototype.send = send; for (const each of held) each(); };
+}"""
+"""Keeps all messages from the kernel, as if it were busy, until `releaseRequests` is called."""
+BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
+  .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
+
+
+def press(page: Any, *keys: str) -> None:
+    for key in keys:
+        page.keyboard.press(key)
+
+
+def check_line_editing(page: Any, pane: PaneDriver) -> None:
+    keyboard, wide = page.keyboard, "日本語の長い行" * 12
+    pane.run("echo " + wide)
+    pane.wait_for_end(f"{wide}\n{PROMPT}")
+    press(page, "ArrowUp", "ArrowLeft", "Backspace", "Home", "Control+d", "Control+e")
+    keyboard.type("!")
+    pane.wait_for_end(f"{wide}\n{PROMPT} cho {wide[:-2]}行!")
+    press(page, "ArrowDown")
+    pane.wait_for_end(PROMPT)
+    keyboard.type("crm resource ")
+    press(page, "Tab")
+    pane.wait_for_text("cleanup")
+    press(page, "Control+l")
+    pane.wait_for_screen(f"{PROMPT} crm resource")
+    press(page, "Control+c")
+    pane.wait_for_screen(f"{PROMPT} crm resource ^C\n{PROMPT}")
+
+
+def check_typing_ahead(page: Any, pane: PaneDriver) -> None:
+    page.evaluate(HOLD_REQUESTS)
+    page.keyboard.type("ssh node2\nhostnam")
+    pane.wait_for_end(f"{PROMPT} ssh node2\nhostnam")
+    press(page, "Backspace", "m", "Tab")
+    page.keyboard.type("| tr a-z A-Z\n")
+    page.evaluate("releaseRequests()")
+    pane.wait_for_end("NODE2\n[root@node2 ~]#")
+    press(page, "Control+d")
+    pane.wait_for_end(f"closed.\n{PROMPT}")
+    pane.paste("cat <<EOF | tr '\\t' +\na\tb\nEOF\npasswd hacl")
+    pane.wait_for_end(f"a+b\n{PROMPT} passwd hacl")
+    page.keyboard.type("uster\n")
+    for prompt in ("New password:", "Retype new password:"):
+        pane.wait_for_end(prompt)
+        page.keyboard.type("secret\n")
+    pane.wait_for_text("successfully")
+    assert "secret" not in pane.read()
+
+
+def check_editor(journey: Journey, pane: PaneDriver) -> None:
+    """Leave the editor open with a rejected text and an unsaved change."""
+    page = journey.page
+    pane.run("crm configure edit")
+    press(page, "ControlOrMeta+End")
+    page.keyboard.type("nonsense")
+    press(page, "Control+s")
+    pane.root.locator(".hasim-editor-error", has_text="nonsense").wait_for()
+    pane.type_editor_command(":q")
+    pane.root.locator(".hasim-editor-hint", has_text="未保存").wait_for()
+    page.keyboard.type("i unsaved")
+    pane.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
+
+
+def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
+    page = journey.page
+    page.set_viewport_size({"width": 1280, "height": 720})
+    journey.lab(lang="ja")
+    journey.board()
+    journey.open_tab("terminal")
+    left, right = PaneDriver(page, 0), PaneDriver(page, 1)
+    check_line_editing(page, left)
+    check_typing_ahead(page, left)
+    assert page.locator(".jp-Cell").count() == 1
+
+    press(page, "Escape", "Tab")
+    right.root.locator("select:focus").wait_for()
+    press(page, "Tab", "Tab")
+    page.keyboard.type("crm_mon\n")
+    right.wait_for_text("Started node1")
+    check_editor(journey, left)
+    page.wait_for_function(BACKGROUND, arg=False)
+    page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Dark'})")
+    try:
+        page.wait_for_function(BACKGROUND, arg=True)
+        page.wait_for_selector("#jupyterlab-splash", state="detached")
+        journey.photograph("terminal-editor")
+        assert faults(page) == []
+    finally:  # The server keeps the setting for later tests.
+        page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
+    page.wait_for_function(BACKGROUND, arg=False)
+
+    journey.open_tab("history")
+    journey.open_tab("terminal")
+    right.wait_for_text("Started node1")
+    journey.save()
+    page.reload()
+    page.wait_for_function(browser.READY)
+    right.wait_for_text("Started node1")
+    left.root.locator(".cm-content").focus()
+    press(page, "ControlOrMeta+End")
+    left.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
+    left.type_editor_command(":q!")
+    left.wait_for_mode("prompt")
+    page.keyboard.type("crm node standby node1\n")
+    right.wait_for_text("Started node2")
+    left.wait_for_text("NODE2")
