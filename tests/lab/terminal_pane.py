@@ -1,5 +1,6 @@
 """The page object of a terminal pane."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,6 +15,11 @@ READ_SCREEN = """(pane) => {
   return text.trimEnd();
 }"""
 """The text of the screen and its scrollback, with wrapped lines joined."""
+
+READ_EDITOR = """async (pane) => {
+  const { EditorView } = await window._JUPYTERLAB.hasim.loadShared('@codemirror/view');
+  return EditorView.findFromDOM(pane.querySelector('.cm-editor')).state.doc.toString();
+}"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,11 +43,14 @@ class PaneDriver:
         self.root.and_(self.page.locator(", ".join(f"[data-hasim-mode={mode}]" for mode in modes))).wait_for()
 
     def run(self, line: str) -> None:
-        """Type a line at the prompt, press Enter and wait for the answer."""
+        """Enter a line, or paste several, and wait for the answer."""
         self.wait_for_mode("prompt")
         self.focus()
-        self.page.keyboard.insert_text(line)
-        self.page.keyboard.press("Enter")
+        if "\n" in line:
+            self.paste(line + "\n")
+        else:
+            self.page.keyboard.insert_text(line)
+            self.page.keyboard.press("Enter")
         self.wait_for_mode("prompt", "running", "editor", "closed")
 
     def paste(self, text: str) -> None:
@@ -64,13 +73,22 @@ class PaneDriver:
         self.page.keyboard.press("Escape")
         self.page.keyboard.type(command + "\n")
 
+    def edit(self, change: Callable[[str], str]) -> None:
+        """Replace the text in CodeMirror with a changed version, and save it."""
+        self.wait_for_mode("editor")
+        self.root.locator(".cm-content").focus()
+        self.page.keyboard.press("ControlOrMeta+a")
+        self.paste(change(self.root.evaluate(READ_EDITOR)))
+        self.type_editor_command(":wq")
+        self.wait_for_mode("prompt", "editor")
+
     def read(self) -> str:
         """Return the text of the screen."""
         return str(self.root.evaluate(READ_SCREEN))
 
     def wait_for_text(self, text: str) -> None:
-        """Wait until the screen contains the text."""
-        self._wait_for("screen.includes(text)", text)
+        """Wait until the screen contains the text. Runs of white space count as one space."""
+        self._wait_for(r"screen.replace(/\s+/g, ' ').includes(text)", " ".join(text.split()))
 
     def wait_for_end(self, text: str) -> None:
         """Wait until the screen ends with the text, apart from trailing spaces."""

@@ -261,22 +261,21 @@ class XtermScreen {
     if (this.isWriting) return;
     const { output, prompt, line, cursor, isFullScreen } = display, { term } = this;
     const before = stripControls(output + prompt + line.slice(0, cursor)), after = line.slice(cursor);
-    const frame = `${CLEAR_SCREEN}${before}${SAVE_CURSOR}${after}${RESTORE_CURSOR}${isFullScreen ? HIDE_CURSOR : SHOW_CURSOR}`;
+    const frame = CLEAR_SCREEN + (isFullScreen ? HIDE_CURSOR : SHOW_CURSOR) + before + (after && SAVE_CURSOR + after + RESTORE_CURSOR);
     if (frame === this.drawn) return;
     // Redrawing everything leaves wrapping and character widths to xterm.js; only appending is cheaper.
     const isAppended = !after && !isFullScreen && this.written !== null && before.startsWith(this.written);
     const { viewportY, baseY } = term.buffer.active, keepsScroll = viewportY < baseY && isFullScreen;
-    this.isWriting = true;
-    term.write(isAppended ? before.slice(this.written.length) : frame, () => {
+    const data = isAppended ? before.slice(this.written.length) : frame;
+    Object.assign(this, { isWriting: true, drawn: frame, written: after || isFullScreen ? null : before });
+    updateLog(this.log, display);
+    term.write(data, () => {
       this.isWriting = false;
       if (this.widget.isDisposed) return;
       if (keepsScroll) term.scrollToLine(viewportY);
       else if (!isAppended) term.scrollToBottom();
       this.draw(this.display);
     });
-    this.drawn = frame;
-    this.written = after || isFullScreen ? null : before;
-    updateLog(this.log, display);
   }
 
   hasSelection() { return this.term.hasSelection(); }
@@ -532,6 +531,7 @@ class Pane {
       screen.readLine?.();
       screen.scrollToBottom();
       input.press(key);
+      if (key === "Enter" && !screen.editsLine) screen.field.value = ""; // xterm.js leaves some typed characters there
     } else return;
     consume(event);
   }

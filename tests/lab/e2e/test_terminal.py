@@ -8,16 +8,21 @@ from scripts import browser
 from tests.lab.e2e.test_accessibility import faults
 from tests.lab.journey import Journey
 from tests.lab.terminal_pane import PaneDriver
+from tests.session.terminal import article
 
 pytestmark = pytest.mark.browser
 
 PROMPT = "[root@node1 ~]#"
 HOLD_REQUESTS = """() => {
   const send = WebSocket.prototype.send, held = [];
-  WebSocket.prototype.send = function (data) { held.push(() => send.call(this, data)); };
-  window.releaseRequests = () => { WebSocket.prototype.send = send; for (const each of held) each(); };
+  WebSocket.prototype.send = function (data) { held.push([this, data]); };
+  window.releaseRequests = () => {
+    WebSocket.prototype.send = send;
+    for (const [socket, data] of held) socket.send(data);
+    return held.map(([, data]) => (typeof data === 'string' ? data : new TextDecoder().decode(data))).join();
+  };
 }"""
-"""Keeps all messages from the kernel, as if it were busy, until `releaseRequests` is called."""
+"""Holds back all messages to the kernel until `releaseRequests` is called, which returns their text."""
 BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
   .every((host) => (host.xterm.options.theme.background !== 'white') === dark)"""
 
@@ -122,3 +127,48 @@ def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
     page.keyboard.type("crm node standby node1\n")
     right.wait_for_text("Started node2")
     left.wait_for_text("NODE2")
+
+
+def check_local_echo(page: Any, pane: PaneDriver) -> None:
+    pane.wait_for_mode("prompt")
+    pane.focus()
+    page.evaluate(HOLD_REQUESTS)
+    page.keyboard.type("ゑ")
+    pane.wait_for_screen(f"{PROMPT} ゑ")
+    assert "ゑ" not in page.evaluate("releaseRequests()")
+    page.evaluate(HOLD_REQUESTS)
+    press(page, "Control+c")
+    assert "ゑ" in page.evaluate("releaseRequests()")
+
+
+def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
+    match step:
+        case article.Type(_, line, expect):
+            if expect:  # An earlier command may have printed the same.
+                pane.focus()
+                press(pane.page, "Control+l")
+            pane.run(line)
+            pane.wait_for_text(expect)
+        case article.Edit(_, change, error):
+            pane.edit(change)
+            pane.wait_for_mode("editor" if error else "prompt")
+            assert not error or error in pane.root.locator(".hasim-editor-error").inner_text()
+        case article.Interrupt():
+            pane.focus()
+            press(pane.page, "Control+c")
+        case article.Expect(_, text):
+            pane.wait_for_text(text)
+
+
+def test_article_from_bare_servers_to_unmove(journey: Journey) -> None:
+    page = journey.page
+    page.set_viewport_size({"width": 1440, "height": 900})
+    journey.lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))
+    journey.board()
+    journey.open_tab("terminal")
+    check_local_echo(page, PaneDriver(page))
+    for step in article.STEPS:
+        if isinstance(step, article.Interrupt):
+            journey.photograph("terminal-article")
+        perform(step, PaneDriver(page, step.pane))
+    journey.runs("httpd", "node2")
