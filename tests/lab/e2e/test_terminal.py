@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.e2e.test_accessibility import faults
+from tests.lab.e2e.test_layout import find_violations
 from tests.lab.journey import Journey
 from tests.lab.terminal_pane import PaneDriver
 from tests.session.terminal import article
@@ -107,7 +107,7 @@ def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
         page.wait_for_function(BACKGROUND, arg=True)
         page.wait_for_selector("#jupyterlab-splash", state="detached")
         journey.photograph("terminal-editor")
-        assert faults(page) == []
+        assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
     page.wait_for_function(BACKGROUND, arg=False)
