@@ -7,7 +7,6 @@ import subprocess
 from collections.abc import Iterable
 
 import pytest
-from hasim.lab.panels.commands import KINDS
 
 from hasim.cib import Cib, Element
 from hasim.explain.remedies import changes as change
@@ -15,6 +14,7 @@ from hasim.i18n import LANGUAGES
 from hasim.importers.import_notes import iter_live_notes
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.tools.equivalents import translate_change
+from hasim.tools.equivalents.verbs import VERBS
 from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS, document, group, primitive
 
@@ -22,7 +22,7 @@ TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
 """Makes bash print the name of every program that a line would run, without running any."""
 
-TABLES = [(kind, command) for kind, table in KINDS.items() for command in table if "{line}" not in command.low]
+BOARD_VERBS = [verb for scope, verbs in VERBS.items() if scope != "remedy" for verb in verbs]
 
 
 def harmless(lines: Iterable[str]) -> None:
@@ -45,7 +45,10 @@ def harmless(lines: Iterable[str]) -> None:
 def test_board_actions_are_safe(text: str) -> None:
     words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
     harmless(
-        line for _, command in TABLES for old in ("1.1", "2.1") for line in command.format_all(words, old).values()
+        verb.format(tools, words, dialect)
+        for verb in BOARD_VERBS
+        for dialect in ("1.1", "2.1")
+        for tools in verb.get_templates(dialect)
     )
 
 

@@ -81,30 +81,17 @@ class PredictionLog:
         self._pending[prediction.question] = prediction
         self.on_change()
 
-    def remove(self, question: ClusterQuestion) -> None:
-        """Remove the pending answer to a question, if any."""
-        self._pending.pop(question, None)
-        self.on_change()
-
-    def clear(self) -> None:
-        """Remove all pending predictions."""
-        self._pending.clear()
-        self.on_change()
-
     def reset(self) -> None:
         """Remove pending and graded predictions without calling `on_change`."""
         self._pending.clear()
         self.graded.clear()
 
-    def get_answer(self, question: ClusterQuestion) -> str:
-        """Return the pending answer to a question, or ""."""
-        return self._pending[question].answer if question in self._pending else ""
-
     def reveal(self, session: Session) -> list[GradedPrediction]:
         """Grade and return all pending predictions."""
         results = [prediction.grade(session) for prediction in self.pending]
         self.graded += results
-        self.clear()
+        self._pending.clear()
+        self.on_change()
         return results
 
     def to_json(self) -> list[list[Any]]:

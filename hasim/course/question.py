@@ -1,4 +1,4 @@
-"""Questions about a cluster's state, shared by quizzes, the pre/post-test, ``%%predict`` and the Predict panel."""
+"""Questions about a cluster's state, shared by quizzes, the pre/post-test and ``%%predict``."""
 
 from __future__ import annotations
 

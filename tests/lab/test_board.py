@@ -69,7 +69,7 @@ def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
 
 
 def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None:
-    board.view.advanced_controls.controls._auto.value = False
+    board.view.run_menu_item("overflow", "auto")
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
     assert get_items(board)["node1"]["httpd"] == "dead, not noticed yet"
@@ -83,17 +83,31 @@ def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None
     assert where(board, "httpd") == ["node1"]
 
 
-def test_reset_asks_first_and_goes_back_to_the_beginning(board: Board) -> None:
+def test_reset_and_redo_in_the_overflow_menu(board: Board) -> None:
+    def list_disabled() -> dict[str, str]:
+        return {item.key: item.disabled_reason for item in board.view._list_items("overflow") if item.disabled_reason}
+
+    assert list_disabled() == {"redo": "Nothing to redo", "reset": "Nothing to undo"}
     board.standby("node1")
-    controls = board.view.advanced_controls.controls
-    controls._tools["reset"].click()
-    assert "all 2 steps" in controls._question.value
-    assert controls._confirmation.layout.display is None
-    assert len(board.session.history) == 2
-    controls._answers["reset.yes"].click()
-    assert controls._confirmation.layout.display == "none"
-    assert board.session.history == ()
-    assert where(board, "httpd") == ["node1"]
+    board.view.run_menu_item("overflow", "reset")
+    assert (board.session.history, where(board, "httpd"), list(list_disabled())) == ((), ["node1"], ["reset"])
+    board.view.run_menu_item("overflow", "redo")
+    assert where(board, "httpd") == ["node2"]
+
+
+def test_toolbar_and_controller_share_the_selected_resource(board: Board) -> None:
+    dropdown = board.view.toolbar._resource
+    dropdown.value = "vip"
+    assert board.controller.selected == "vip"
+    board.controller.selected = "web"
+    assert dropdown.value == "web"
+
+
+def test_failed_command_is_marked_in_the_status_bar(board: Board) -> None:
+    board.kill("httpd")
+    assert "hasim-failed" not in board.view._log.value
+    board.controller.call_from_widget(board.kill, "httpd", "node2")
+    assert "hasim-failed" in board.view._log.value
 
 
 def test_an_error_is_shown_and_its_traceback_logged(
@@ -110,13 +124,11 @@ def test_an_error_is_shown_and_its_traceback_logged(
 
 
 def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
-    old_toolbar = board.view.toolbar
-    board.view.drawer.open("events")
+    old_panel = board.view.panels.open("logs")
     board.open(Session.from_config("primitive app Dummy", nodes=["a", "b"]))
-    assert (board.controller.expanded, board.controller.panel) == (False, "")
-    assert board.view.toolbar._node.options == ("a", "b")
-    assert old_toolbar._selected == "httpd"  # It no longer observes the controller.
-    assert board.view.outage_search.button.comm is not None
+    assert (board.view.toolbar._node.options, board.controller.selected) == (("a", "b"), "app")
+    assert board.view.panels.open("logs")._node.options == ("a", "b")
+    assert old_panel.widget.comm is None
 
 
 def test_without_a_cluster_the_verbs_say_so() -> None:

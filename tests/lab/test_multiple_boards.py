@@ -66,8 +66,8 @@ def test_hundreds_of_clicks_leave_nothing_behind(board: Board) -> None:
     """Objects are counted, not bytes: what grows with each click shows in either, and objects do not depend on luck."""
 
     def clicks(count: int) -> tuple[int, int]:
-        for panel in islice(cycle(("", "travel", "compare", "teach", "why")), count // 2):
-            board.view.drawer.open(panel)
+        for panel in islice(cycle(("plots", "inputs", "compare", "script", "why")), count // 2):
+            board.view.panels.open(panel)
             board.kill("httpd", "node1")
             board.undo()
         clear_identity_caches()  # They are bounded, but how full they are depends on the preceding tests.

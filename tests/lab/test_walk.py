@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.journey import PLOT_IN_VIEW, PRESENT, SHOWN, TRUTH, Journey
+from tests.lab.journey import DIAGRAM_IN_VIEW, PRESENT, SHOWN, TRUTH, Journey
 from tests.support import lesson_runner
 
 LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
@@ -32,8 +32,9 @@ def walk(journey: Journey, lang: str, name: str) -> list[str]:
         except Exception:
             wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(SHOWN)}")
     assert before, "the lesson displayed no cluster"
+    journey.open_tab("plots")  # The last Board is usually that of an exercise.
     page.wait_for_selector(f"{browser.PLOT}:visible")
-    page.wait_for_function(PLOT_IN_VIEW)
+    page.wait_for_function(DIAGRAM_IN_VIEW)
     journey.photograph(f"walk-{name[:2]}")
     return wrong
 

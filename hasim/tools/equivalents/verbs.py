@@ -1,4 +1,4 @@
-"""The verb table: the crm, pcs and low-level command lines behind Session's verbs, the Board and the remedies.
+"""The verb table: the crm, pcs and low-level command lines behind Session's verbs and the remedies.
 
 In a template, ``{target}`` is the node or resource and other placeholders are further arguments. A part in brackets is
 omitted if one of its arguments is empty.
@@ -20,29 +20,14 @@ _OPTIONAL = re.compile(r"\[([^\]]*)\]")
 class Verb:
     """An administrative action with one command template per family of tools; an empty template means none.
 
-    `runs_on` names the argument that holds the node on which to run the command, if that matters. `legacy_forms`
-    overrides templates for dialect 1.1. `prompts` overrides `arguments`.
+    `legacy_forms` overrides templates for dialect 1.1.
     """
 
     key: str
     crm: str = ""
     low: str = ""
     pcs: str = ""
-    is_common: bool = False
-    runs_on: str = ""
     legacy_forms: Mapping[str, str] = field(default_factory=dict)
-    prompts: tuple[str, ...] = ()
-
-    @property
-    def arguments(self) -> tuple[str, ...]:
-        """The arguments that the user chooses besides the target, in order."""
-        names = PLACEHOLDER.findall(self.low or self.crm)
-        return self.prompts or tuple(dict.fromkeys(name for name in names if name != "target"))
-
-    @property
-    def required_arguments(self) -> frozenset[str]:
-        """The arguments that must not be empty."""
-        return frozenset(PLACEHOLDER.findall(_OPTIONAL.sub("", self.low or self.crm)))
 
     def get_templates(self, dialect: str = "") -> dict[str, str]:
         """Return the templates by family of tools, omitting families without one."""
@@ -54,12 +39,6 @@ class Verb:
         templates = self.get_templates(dialect)
         return _fill(templates.get(tools) or templates[LOW], arguments)
 
-    def format_all(self, arguments: Mapping[str, str], dialect: str) -> dict[str, str]:
-        """Return the command lines by family of tools; empty if a required argument is missing."""
-        if not all(map(arguments.get, self.required_arguments)):
-            return {}
-        return {tools: _fill(template, arguments) for tools, template in self.get_templates(dialect).items()}
-
 
 def select_optional_parts(template: str, given: Collection[str]) -> str:
     """Keep the bracketed parts whose arguments are all given, and remove the others."""
@@ -67,8 +46,8 @@ def select_optional_parts(template: str, given: Collection[str]) -> str:
 
 
 def _fill(template: str, arguments: Mapping[str, str]) -> str:
-    """Substitute the arguments, quoting each as one shell word. ``{line}`` is a whole command and is not quoted."""
-    quoted = {name: value if name == "line" else quote_command(value) for name, value in arguments.items()}
+    """Substitute the arguments, quoting each as one shell word."""
+    quoted = {name: quote_command(value) for name, value in arguments.items()}
     return select_optional_parts(template, [name for name in arguments if arguments[name]]).format_map(quoted)
 
 
@@ -85,42 +64,19 @@ _NODE = (
         "standby",
         "crm node standby {target}",
         "crm_standby --node {target} --update on",
-        is_common=True,
         pcs="pcs node standby {target}",
     ),
     Verb(
         "online",
         "crm node online {target}",
         "crm_standby --node {target} --update off",
-        is_common=True,
         pcs="pcs node unstandby {target}",
-    ),
-    Verb(
-        "cluster-stop",
-        "crm cluster stop",
-        "systemctl stop pacemaker corosync",
-        is_common=True,
-        runs_on="target",
-        pcs="pcs cluster stop",
     ),
     Verb(
         "cluster-start",
         "crm cluster start",
         "systemctl start pacemaker",
-        is_common=True,
-        runs_on="target",
         pcs="pcs cluster start",
-    ),
-    Verb(
-        "standby-reboot",
-        "crm node standby {target} reboot",
-        "crm_standby --node {target} --lifetime reboot --update on",
-    ),
-    Verb(
-        "maintenance",
-        "crm node maintenance {target}",
-        "crm_attribute --type nodes --node {target} --name maintenance --update true",
-        pcs="pcs node maintenance {target}",
     ),
     Verb(
         "ready",
@@ -128,61 +84,37 @@ _NODE = (
         "crm_attribute --type nodes --node {target} --name maintenance --update off",
         pcs="pcs node unmaintenance {target}",
     ),
-    Verb("fence", "crm -F node fence {target}", "stonith_admin --reboot {target}", pcs="pcs stonith fence {target}"),
     Verb(
         "clearstate",
         "crm -F node clearstate {target}",
         "stonith_admin --confirm {target}",
         pcs="pcs stonith confirm {target} --force",
     ),
-    Verb("delete", "crm node delete {target}", "crm_node --force --remove {target}"),
     Verb(
         "attribute",
         "crm node attribute {target} set {name} {value}",
         "crm_attribute --type nodes --node {target} --name {name} --update {value}",
         pcs="pcs node attribute {target} {name}={value}",
     ),
-    Verb("reboot", "", "systemctl reboot", runs_on="target"),
-    Verb("shutdown", "", "systemctl poweroff", runs_on="target"),
-    Verb("firewall-on", "", "systemctl start firewalld", runs_on="target"),
-    Verb("firewall-off", "", "systemctl stop firewalld", runs_on="target"),
-    Verb("signal", "", "{line}", runs_on="target", prompts=("process", "signal")),
 )
 
 _RESOURCE = (
     Verb(
-        "start",
-        "crm resource start {target}",
-        _SET_META.format("target-role", "Started"),
-        is_common=True,
-        pcs="pcs resource enable {target}",
-    ),
-    Verb(
-        "stop",
-        "crm resource stop {target}",
-        _SET_META.format("target-role", "Stopped"),
-        is_common=True,
-        pcs="pcs resource disable {target}",
-    ),
-    Verb(
         "restart",
         "crm resource restart {target}",
         "crm_resource --restart --resource {target}",
-        is_common=True,
         pcs="pcs resource restart {target}",
     ),
     Verb(
         "cleanup",
         "crm resource cleanup {target}[ {node}]",
         "crm_resource --cleanup --resource {target}[ --node {node}]",
-        is_common=True,
         pcs="pcs resource cleanup {target}[ node={node}]",
     ),
     Verb(
         "move",
         "crm resource move {target} {node}[ {lifetime}]",
         "crm_resource --move --resource {target} --node {node}[ --lifetime {lifetime}]",
-        is_common=True,
         pcs="pcs resource move-with-constraint {target} {node}[ lifetime={lifetime}]",
         legacy_forms={PCS: "pcs resource move {target} {node}[ lifetime={lifetime}]"},
     ),
@@ -190,14 +122,12 @@ _RESOURCE = (
         "ban",
         "crm resource ban {target} {node}[ {lifetime}]",
         "crm_resource --ban --resource {target} --node {node}[ --lifetime {lifetime}]",
-        is_common=True,
         pcs="pcs resource ban {target} {node}[ lifetime={lifetime}]",
     ),
     Verb(
         "clear",
         "crm resource clear {target}",
         "crm_resource --clear --resource {target}",
-        is_common=True,
         legacy_forms={CRM: "crm resource unmove {target}"},
         pcs="pcs resource clear {target}",
     ),
@@ -213,63 +143,12 @@ _RESOURCE = (
         pcs="pcs resource refresh {target}[ node={node}]",
     ),
     Verb(
-        "unmanage",
-        "crm resource unmanage {target}",
-        _SET_META.format("is-managed", "false"),
-        pcs="pcs resource unmanage {target}",
-    ),
-    Verb(
-        "manage",
-        "crm resource manage {target}",
-        _SET_META.format("is-managed", "true"),
-        pcs="pcs resource manage {target}",
-    ),
-    Verb(
-        "maintenance-on",
-        "crm resource maintenance {target} on",
-        _SET_META.format("maintenance", "true"),
-        pcs="pcs resource meta {target} maintenance=true",
-    ),
-    Verb(
-        "maintenance-off",
-        "crm resource maintenance {target} off",
-        _SET_META.format("maintenance", "false"),
-        pcs="pcs resource meta {target} maintenance=false",
-    ),
-    Verb(
-        "promote",
-        "crm resource promote {target}",
-        _SET_META.format("target-role", "Promoted"),
-        legacy_forms={
-            LOW: _SET_META.format("target-role", "Master"),
-            PCS: "pcs resource meta {target} target-role=Master",
-        },
-        pcs="pcs resource meta {target} target-role=Promoted",
-    ),
-    Verb(
-        "demote",
-        "crm resource demote {target}",
-        _SET_META.format("target-role", "Unpromoted"),
-        legacy_forms={
-            LOW: _SET_META.format("target-role", "Slave"),
-            PCS: "pcs resource meta {target} target-role=Slave",
-        },
-        pcs="pcs resource meta {target} target-role=Unpromoted",
-    ),
-    Verb(
-        "failcount-set",
-        "",
-        "crm_attribute --type status --node {node} --name fail-count-{target}#{operation} --update {value}",
-        prompts=("node", "value"),
-    ),
-    Verb(
         "failcount-delete",
         "crm resource failcount {target} delete {node}",
         "crm_failcount --delete --resource {target} --node {node}",
         pcs="pcs resource cleanup {target} node={node}",
         legacy_forms={PCS: "pcs resource failcount reset {target} {node}"},
     ),
-    Verb("break", "", "{line}", runs_on="node", prompts=("node",)),
 )
 
 _MOVE = "crm_resource --move --resource {target} --node {node}"
@@ -285,21 +164,15 @@ _PROMOTABLE = (
 )
 
 _CLUSTER = (
-    Verb("maintenance-on", *_set_property("maintenance-mode", "true"), is_common=True),
-    Verb("maintenance-off", *_set_property("maintenance-mode", "false"), is_common=True),
     Verb(
         "cleanup",
         "crm resource cleanup",
         "crm_resource --cleanup",
-        is_common=True,
         legacy_forms={CRM: ""},
         pcs="pcs resource cleanup",
     ),
     Verb("refresh", "crm resource refresh", "crm_resource --refresh", pcs="pcs resource refresh"),
-    Verb("stop-all", *_set_property("stop-all-resources", "true")),
-    Verb("start-all", *_set_property("stop-all-resources", "false")),
     Verb("property", *_set_property("{name}", "{value}")),
-    Verb("wait", "", "crm_resource --wait"),
 )
 
 

@@ -36,8 +36,8 @@ def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
 def test_board_does_not_reveal_setup(name: str) -> None:
     board = exercise(name, lang="en").board
     session = board.session
-    for key in ("terminal", "events", "travel"):
-        board.view.drawer.open(key)
+    for key in ("terminal", "events", "inputs"):
+        board.view.panels.open(key)
     panes = TerminalPanel(board.controller, "en").panes
     assert [(pane.text, pane.state["history"]) for pane in panes] == [("", []), ("", [])]
     assert list(iter_event_rows(session)) == []

@@ -13,7 +13,8 @@ from hasim.lab.model import autosave
 def test_found_fault_survives_undo() -> None:
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)
-    assert panel.board.view.outage_search.button.layout.display == "none"
+    assert panel.board.controller.tab == "terminal"
+    assert panel.board.view.outage_search.button.disabled
     panel.board.fault("unplug", node=choose_cluster(PRACTICE_EXAM).home)
     panel.board.undo()
     verdict = panel.check()

@@ -141,3 +141,19 @@ def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) 
     page.keyboard.press("Shift+Enter")
     page.wait_for_function("() => document.querySelectorAll('.jp-CodeCell')[2].innerText.startsWith('[3]')")
     assert question.count() == 0
+
+
+def test_node_with_an_equal_score_is_a_correct_answer() -> None:
+    configuration = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3"
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
+    session.settle()
+    board, question = Board(session), ClusterQuestion("where", "db")
+    prompt = predict.PredictionPrompt(question, "")
+    board.fault("unplug", node="node3")
+    for answer, mark in (("node1", "✔"), ("node2", "✔"), ("node3", "✘")):
+        assert mark in prompt._render_verdict(Prediction(question, answer, 0).grade(session))
+
+
+def test_answers_cover_every_subset_of_few_nodes() -> None:
+    assert list_node_answers(("b", "a")) == ["nowhere", "a", "b", "a,b"]
+    assert len(list_node_answers(tuple(f"n{i}" for i in range(6)))) == 1 + 6 + 1

@@ -1,12 +1,10 @@
 """Every verb as commands: both families of tools do the same, and the model knows each of them."""
 
 import pytest
-from hasim.lab.panels.commands import KINDS
 
-from hasim.i18n import has_message
 from hasim.session import Session
 from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, VERBS, Verb, get_verb
 
 CONFIGURATION = """
 primitive one ocf:pacemaker:Dummy op monitor interval=10s
@@ -14,8 +12,9 @@ primitive two ocf:pacemaker:Stateful
 clone two-clone two meta promotable=true
 property stonith-enabled=false no-quorum-policy=ignore
 """
-CHOSEN = {"node": "node1", "value": "3", "name": "priority-fencing-delay", "operation": "monitor_10000", "line": "true"}
+CHOSEN = {"node": "node1", "value": "3", "name": "priority-fencing-delay", "operation": "monitor_10000"}
 TARGETS = {"node": "node2", "resource": "one", "cluster": ""}
+KINDS = {kind: VERBS[kind] for kind in TARGETS}
 CASES = [(kind, command) for kind, table in KINDS.items() for command in table]
 SAME_AS_NOTHING = (
     ("standby", "off"),
@@ -25,14 +24,12 @@ SAME_AS_NOTHING = (
     ("is-managed", "true"),
 )
 """What one family of tools says and the other leaves out; it means the same."""
-NEEDS_A_DEVICE = ("fence",)
-NEEDS_A_STOPPED_NODE = ("delete", "clearstate")
+NEEDS_A_STOPPED_NODE = ("clearstate",)
 
 
 def words(kind: str, command: Verb) -> dict[str, str]:
-    target = "two-clone" if command.key in ("promote", "demote") else TARGETS[kind]
     node = "node2" if command.key == "move" else "node1"
-    return {**CHOSEN, "target": target, "node": node}
+    return {**CHOSEN, "target": TARGETS[kind], "node": node}
 
 
 @pytest.fixture(scope="module", params=["1.1", "2.1", "3.0"])
@@ -42,31 +39,32 @@ def session(request: pytest.FixtureRequest) -> Session:
     return found
 
 
-def test_the_tables_are_whole() -> None:
-    for kind, table in KINDS.items():
+def format_lines(verb: Verb, arguments: dict[str, str], dialect: str) -> dict[str, str]:
+    return {tools: verb.format(tools, arguments, dialect) for tools in verb.get_templates(dialect)}
+
+
+def test_verb_keys_are_unique() -> None:
+    for table in VERBS.values():
         assert len({each.key for each in table}) == len(table)
-        for each in table:
-            assert all(map(has_message, {f"verb.{kind}.{each.key}", f"verb.{kind}.{each.key}.tip"}))
-            assert each.runs_on in ("", "target", *each.arguments)
 
 
 @pytest.mark.parametrize(("kind", "command"), CASES, ids=[f"{kind}-{each.key}" for kind, each in CASES])
 def test_a_verb_does_the_same_by_each_family_of_tools(session: Session, kind: str, command: Verb) -> None:
     given = words(kind, command)
-    lines = command.format_all(given, session.dialect)
+    lines = format_lines(command, given, session.dialect)
     assert lines
     after = {}
     for tool, line in lines.items():
         if tool == PCS and session.dialect == "1.1":
             continue  # said as the pcs of that time has it; the one that can be typed is younger (docs/pcs.md)
         branch = session.fork(tool)
-        result = branch.run(given[command.runs_on] if command.runs_on else "node1", line)
+        result = branch.run("node1", line)
         assert result.exit != 3, result.stderr
-        if command.key not in (*NEEDS_A_DEVICE, *NEEDS_A_STOPPED_NODE):
+        if command.key not in NEEDS_A_STOPPED_NODE:
             assert result.exit == 0, (line, result)
         branch.settle()
         after[tool] = state(branch)
-    if command.key not in (*NEEDS_A_DEVICE, *NEEDS_A_STOPPED_NODE):
+    if command.key not in NEEDS_A_STOPPED_NODE:
         assert len({str(each) for each in after.values()}) == 1, after
 
 
@@ -95,22 +93,16 @@ def state(session: Session) -> object:
             "crm_resource --move --resource web --node node2 --lifetime PT5M",
         ),
         ({"target": "web", "node": "a b"}, "crm_resource --move --resource web --node 'a b'"),
-        ({"target": "web"}, None),
     ],
 )
-def test_what_is_optional_is_left_out_and_what_is_missing_gives_no_command(
-    words: dict[str, str], line: str | None
-) -> None:
+def test_optional_arguments_are_omitted_and_others_quoted(words: dict[str, str], line: str) -> None:
     move = get_verb("resource.move")
-    assert move.format_all(words, "2.1").get(LOW) == line
+    assert move.format(LOW, words, "2.1") == line
 
 
 BY_ANOTHER_NAME = {
-    "maintenance": "pcs node attribute",
     "ready": "pcs node attribute",
     "clearstate": "pcs stonith confirm",
-    "promote": "pcs resource meta two-clone target-role=Master",
-    "demote": "pcs resource meta two-clone target-role=Slave",
 }
 """Verbs that the table calls differently from what is said of a change: two commands of pcs do the same."""
 
@@ -121,7 +113,7 @@ BY_ANOTHER_NAME = {
 def test_pcs_says_what_is_said_of_the_change_itself(kind: str, command: Verb) -> None:
     session = Session("two-servers", configure=CONFIGURATION)
     given = words(kind, command)
-    lines = command.format_all(given, session.dialect)
+    lines = format_lines(command, given, session.dialect)
     known = translate_runtime_command(lines[CRM].replace("crm -F", "crm"))
     if not known:
         before = session.cib("node1")

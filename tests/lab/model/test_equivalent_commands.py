@@ -1,4 +1,4 @@
-"""The last command in other words: each does the same, and the bar under the buttons shows it."""
+"""The last command in other words: each does the same, and the History tab shows it."""
 
 import pytest
 
@@ -48,12 +48,10 @@ def test_a_fault_is_said_in_python_and_a_saved_file_not_at_all(start: Session) -
     assert find_last_equivalents(session) == ()
 
 
-def test_the_bar_follows_clicks_and_undo(board: Board) -> None:
-    board.controller.expanded = True
-    bar = board.view.advanced_controls.equivalents.widget
-    assert bar.layout.display == "none"
+def test_panel_follows_clicks_and_undo(board: Board) -> None:
+    commands = board.view.panels.open("commands").commands
+    assert commands.lines == []
     board.standby("node1")
-    assert [each["text"] for each in bar.lines][:2] == ["crm node standby node1", "pcs node standby node1"]
-    assert bar.layout.display is None
+    assert [each["text"] for each in commands.lines][:2] == ["crm node standby node1", "pcs node standby node1"]
     board.undo()
-    assert bar.layout.display == "none"
+    assert commands.lines == []

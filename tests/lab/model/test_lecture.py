@@ -10,6 +10,7 @@ from hasim.lab import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.model.lecture import parse_scenes
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCUTS
+from hasim.lab.panels.tabs import PANELS
 from hasim.session import Session
 from hasim.session.inputs import SessionError
 from tests.lab.board_inspection import get_items, get_widget_states
@@ -124,6 +125,7 @@ def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
     board.large = True
     assert DOCK.get_state()["large"]
     board.view._handle_input({"key": "w"})
+    assert "hasim-expanded" in board.view.widget._dom_classes
     board.view._handle_input({"key": "Escape"})
     assert (board.large, board.controller.expanded) == (True, False)
     board.view._handle_input({"key": "Escape"})
@@ -132,27 +134,29 @@ def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
 
 def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) -> None:
     """The page is not told it in any widget: nobody finds it in an element or an attribute."""
-    board.controller.expanded = True
     board.controller.lecture.next_scene()
     assert "httpd" in get_items(board)["node1"]
+    board.view.panels.open("script")
+    board.view.panels.open("keys")
     before, seen = get_widget_states(board), board.view.cluster_widget.view_data
+    plot_revision = board.view.plots.plot.revision
     board.controller.lecture.next_scene()
     assert board.hidden
     assert board.view.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
     kept = board.view.cluster_widget.view_data
-    assert (kept["frames"], kept["plot"]) == (seen["frames"][-1:], seen["plot"])
+    assert (kept["frames"], board.view.plots.plot.revision) == (seen["frames"][-1:], plot_revision)
     assert (kept["summary"], kept["translation"], kept["moved"]) == ("", "", {})
-    board.view.drawer.open("events")
-    assert board.view.drawer._container.layout.display == "none"
+    for key in PANELS:
+        board.view.panels.open(key)
+    board.view.panels.open("events")
+    assert "results are hidden" in board.view.panels._pages["events"].children[0].value
     told_since = "\n".join(each for each in get_widget_states(board) - before if '"frames"' not in each)
     assert "It dies." in told_since
     for secret in ("httpd@", "fail", "monitor", "noticed", "isitors", "Full List of Resources"):
         assert secret not in told_since, secret
-    board.view.drawer.open("predict")
-    assert board.view.drawer._container.layout.display is None
     board.view._lecture_bar._reveal.click()
     assert not board.hidden
-    assert "fail-count=1" in board.view.advanced_controls.crm_mon.value
+    assert "fail count of httpd" in board.view.panels.open("events")._table.html
     shown = board.view.cluster_widget.view_data
     assert not shown["skip_animation"]
     assert "httpd on node1" in shown["frames"][0]["text"]
@@ -168,12 +172,11 @@ def test_hidden_menus_and_other_words_tell_nothing(board: Board, monkeypatch: py
     board.move("httpd", "node2")
     board.view.open_menu("node:node1")
     assert opened == ["node:node1"]
-    assert board.view.advanced_controls.equivalents.widget.lines == []
+    assert board.view.panels.open("commands") is None
     board.hidden = False
-    board.controller.expanded = True
     board.view.open_menu("node:node2")
     assert opened == ["node:node1", "node:node2"]
-    assert board.view.advanced_controls.equivalents.widget.lines
+    assert board.view.panels.open("commands").commands.lines
 
 
 def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -> None:
@@ -187,14 +190,12 @@ def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -
 
 
 def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
-    board.controller.expanded = True
-    row = board.view.advanced_controls.controls._rows["node2"]
-    assert row._kill_target.options == ("ping",)
+    target = board.view.toolbar._node
     board.hidden = True
     board.standby("node1")
-    assert row._kill_target.options == ("ping",)
+    assert target.value == "node2"
     board.hidden = False
-    assert "httpd" in row._kill_target.options
+    assert target.value == "node1"
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -202,8 +203,7 @@ def test_notes_are_in_the_learners_language_where_there_are_two(start: Session, 
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
     board.controller.lecture.next_scene()
     assert {"en": "Here is", "ja": "これが"}[lang] in board.view._note.value
-    board.view.drawer.open("teach")
-    assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.view.drawer.panel("teach")._list.value
+    assert {"en": "It dies.", "ja": "落ちます。"}[lang] in board.view.panels.open("script")._list.value
 
 
 def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: Path) -> None:
@@ -221,8 +221,7 @@ def test_a_session_file_without_notes_is_a_script_too(start: Session, tmp_path: 
 def test_a_file_can_be_loaded_on_the_board(start: Session) -> None:
     board = Board(start.fork(""))
     assert board.view._lecture_bar.widget.layout.display == "none"
-    board.view.drawer.open("teach")
-    panel = board.view.drawer.panel("teach")
+    panel = board.view.panels.open("script")
     head = '{"hasim": 1, "scenario": "tutorial"}\n'
     load(panel, head + '{"note": "hello", "settle": true}\n')
     assert len(board.controller.lecture.scenes) == 1
@@ -268,15 +267,14 @@ def test_large_type_is_on_the_page_and_on_the_buttons(board: Board) -> None:
 
 def test_every_key_means_one_thing(board: Board) -> None:
     assert len(HANDLED_KEYS) == len(set(HANDLED_KEYS))
-    assert set(PANEL_KEYS.values()) <= set(board.view.drawer.keys)
+    assert set(PANEL_KEYS.values()) <= set(PANELS)
     assert all(len(each.keys) for each in SHORTCUTS)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_key_works_and_is_listed(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang, script=SCRIPT)
-    board.view.drawer.open("keys")
-    listed = board.view.drawer.panel("keys").widget.value
+    listed = board.view.panels.open("keys").widget.value
     for key in HANDLED_KEYS:
         if key in ("p", "l", "x"):
             continue  # they need an event loop
@@ -291,9 +289,10 @@ def test_keys_do_what_the_buttons_do(board: Board) -> None:
         board.view._handle_input({"key": key})
         assert len(board.session.history) == done
     board.view._handle_input({"key": "t"})
-    assert board.view.drawer.opened == "travel"
-    board.view._handle_input({"key": "t"})
-    assert board.view.drawer.opened == ""
+    board.view._handle_input({"key": "?"})
+    assert (board.controller.tab, board.view.panels.current) == ("history", "keys")
+    board.view._handle_input({"key": "Escape"})
+    assert board.view.panels.current == "inputs"
     board.view._handle_input({"key": "+"})
     assert board.large
     board.view._handle_input({"key": "h"})

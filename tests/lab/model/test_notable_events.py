@@ -62,5 +62,4 @@ def test_the_log_says_what_a_jump_found(board: Board) -> None:
 
 
 def test_the_list_names_what_is_of_interest(board: Board) -> None:
-    board.view.drawer.open("travel")
-    assert "● fail count changes" in board.view.drawer.panel("travel")._list.value
+    assert "● fail count changes" in board.view.panels.open("inputs")._list.value

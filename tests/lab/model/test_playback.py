@@ -55,8 +55,7 @@ def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> Non
 
 
 def test_the_buttons_stop_what_they_began(board: Board) -> None:
-    board.view.drawer.open("travel")
-    panel = board.view.drawer.panel("travel")
+    panel = board.view.panels.open("inputs")
 
     async def watch() -> None:
         board.controller.player.interval = 60
@@ -64,8 +63,6 @@ def test_the_buttons_stop_what_they_began(board: Board) -> None:
         assert panel._play.description == "Stop"
         panel._play.click()
         assert panel._play.description == "Play"
-        panel._pace.value = 0.2
-        assert board.controller.player.interval == 0.2
 
     asyncio.run(watch())
     board.controller.seek(4)

@@ -57,8 +57,7 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
     board.controller.fork_branch("what if")
     board.standby("node1")
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
-        board.view.drawer.open("compare")
-    panel = board.view.drawer.panel("compare")
+    panel = board.view.panels.open("compare")
     first = board.controller.branches.names[0]
     assert (panel._left.value, panel._right.value) == (first, "what if")
     html = panel._shown.value
@@ -73,15 +72,13 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
 def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     board.controller.fork_branch("other")
     monkeypatch.setitem(sys.modules, "matplotlib", None)
-    board.view.drawer.open("compare")
-    html = board.view.drawer.panel("compare")._shown.value
+    html = board.view.panels.open("compare")._shown.value
     assert html.count(get_plot_status("en")) == 1
     assert "httpd runs on node1" in html
 
 
 def test_one_branch_alone_is_not_compared(board: Board) -> None:
-    board.view.drawer.open("compare")
-    assert "only one branch" in board.view.drawer.panel("compare")._shown.value
+    assert "only one branch" in board.view.panels.open("compare")._shown.value
 
 
 def test_branches_are_renamed_and_deleted(board: Board) -> None:

@@ -9,8 +9,7 @@ from hasim.session import Session
 
 
 def opened(board: Board) -> ConfigurationPanel:
-    board.view.drawer.open("configure")
-    panel: ConfigurationPanel = board.view.drawer.panel("configure")
+    panel: ConfigurationPanel = board.view.panels.open("configuration")
     return panel
 
 

@@ -19,8 +19,7 @@ def start() -> Session:
 
 @pytest.fixture
 def panel(board: Board) -> EventsPanel:
-    board.view.drawer.open("events")
-    found: EventsPanel = board.view.drawer.panel("events")
+    found: EventsPanel = board.view.panels.open("events")
     return found
 
 
@@ -72,7 +71,4 @@ def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: E
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_events_are_told_in_the_learners_language(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    board.view.drawer.open("events")
-    assert {"en": "fail count of httpd", "ja": "フェイルカウント"}[lang] in board.view.drawer.panel(
-        "events"
-    )._table.html
+    assert {"en": "fail count of httpd", "ja": "フェイルカウント"}[lang] in board.view.panels.open("events")._table.html

@@ -49,34 +49,33 @@ def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) ->
     board = Board(start.fork("test"))
     asked: list[str] = []
     board.why("httpd")
-    board.view.explanation_card._scores.click()
-    panel = board.view.drawer.panel("why")
+    assert board.controller.tab == "explain"
+    panel = board.view.panels.open("why")
     assert "httpd runs on node1" in panel._answer.value
     board.standby("node1")
     assert "httpd runs on node2" in panel._answer.value
     assert "node1 is in standby" in panel._answer.value
-    board.view.drawer.open("")
+    board.view.panels.open("plots")
     panel.refresh = lambda: asked.append("refresh")
     board.undo()
     assert asked == []
-    board.view.drawer.open("why")
+    board.view.panels.open("why")
     assert asked == ["refresh"]
 
 
 def test_a_panel_that_fails_says_so(start: Session) -> None:
     board = Board(start.fork("test"))
     board.why("httpd")
-    board.view.explanation_card._scores.click()
 
     def broken() -> None:
         raise RuntimeError("the bill is torn")
 
-    board.view.drawer.panel("why").refresh = broken
+    board.view.panels.open("why").refresh = broken
     board.controller.refresh()
-    assert "RuntimeError: the bill is torn" in board.view.drawer._error.value
-    del board.view.drawer.panel("why").refresh
+    assert "RuntimeError: the bill is torn" in board.view.panels._pages["why"].children[0].value
+    del board.view.panels.open("why").refresh
     board.controller.refresh()
-    assert board.view.drawer._error.value == ""
+    assert board.view.panels.open("why").widget in board.view.panels._pages["why"].children
 
 
 @pytest.mark.parametrize(
@@ -116,8 +115,8 @@ def test_without_a_cluster_there_is_nothing_to_ask(lang: str) -> None:
     session = Session("bare", dialect="1.1")
     assert render_answer(session, None, lang)
     board = Board(session, lang=lang)
-    board.view.drawer.open("why")
-    assert board.view.drawer._error.value == ""
+    board.view.panels.open("why")
+    assert board.view.panels.open("why").widget in board.view.panels._pages["why"].children
 
 
 def test_options_are_found_where_they_are_set(start: Session) -> None:
@@ -145,8 +144,7 @@ def test_the_chosen_node_comes_first(failed_over: Session) -> None:
 def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Session, lang: str) -> None:
     board = Board(failed_over.fork("test"), lang=lang, autosave=False)
     board.why("httpd")
-    board.view.explanation_card._scores.click()
-    view = board.view.drawer.panel("why")._ways
+    view = board.view.panels.open("why")._remedies
     assert view._page.value == ""
     view._node.value = "node1"
     assert "crm resource cleanup httpd node1" in unescape(view._page.value)
@@ -170,8 +168,7 @@ def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
     board = Board(start.fork("test"), autosave=False)
     board.power("node2", on=False)
     board.why("httpd")
-    board.view.explanation_card._scores.click()
-    view = board.view.drawer.panel("why")._ways
+    view = board.view.panels.open("why")._remedies
     view._node.value = "node2"
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
@@ -209,21 +206,24 @@ def test_the_answer_speaks_the_tools_of_the_class(
         for _ in range(3):
             board.kill("httpd", node)
     board.why("httpd")
-    typed = [each for each in plain(board.view.explanation_card.text).splitlines() if each.startswith(("crm ", "pcs "))]
+    typed = [
+        each
+        for each in plain(board.view.panels.open("why")._answer.value).splitlines()
+        if each.startswith(("crm ", "pcs "))
+    ]
     assert typed
     assert all(each.startswith(line) for each in typed)
 
 
-def test_the_answer_stands_at_the_picture_until_the_cluster_has_changed(failed_over: Session) -> None:
+def test_explains_the_requested_name_until_another_resource_is_selected(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
-    shown = board.view.explanation_card.widget.layout
-    assert shown.display == "none"
-    board.why("httpd")
-    assert shown.display is None
-    assert "httpd failed too often on node1" in plain(board.view.explanation_card.text)
-    board.controller.refresh()
-    assert shown.display is None
+    panel = board.view.panels.open("why")
+    assert "httpd failed too often on node1" in plain(panel._answer.value)
     board.standby("node1")
-    assert shown.display == "none"
     board.why("node1")
-    assert "standby" in plain(board.view.explanation_card.text)
+    assert "standby" in plain(panel._answer.value)
+    assert "hasim-bill" not in panel._answer.value
+    board.controller.selected = "web"
+    assert "vip on node2" in plain(panel._answer.value)  # The scores of the group's first member.
+    with pytest.raises(ValueError, match="wbe"):
+        board.why("wbe")

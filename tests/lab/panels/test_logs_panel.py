@@ -14,8 +14,7 @@ def start(request: pytest.FixtureRequest) -> Session:
 
 @pytest.fixture
 def panel(board: Board) -> LogsPanel:
-    board.view.drawer.open("logs")
-    found: LogsPanel = board.view.drawer.panel("logs")
+    found: LogsPanel = board.view.panels.open("logs")
     return found
 
 

@@ -1,12 +1,15 @@
-"""The Board's panels: time travel and branches, faults of the network, a terminal, the event log."""
+"""The tabs of a Board, and navigation in the History tab."""
+
+import json
 
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.i18n import LANGUAGES, translate
+from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
-from hasim.lab.panels.registry import GROUPS, PANELS
+from hasim.lab.panels.tabs import PANELS
 from hasim.session import Session
+from tests.lab.board_inspection import get_widget_states
 
 
 def httpd(board: Board) -> list[str]:
@@ -16,14 +19,12 @@ def httpd(board: Board) -> list[str]:
 def test_the_slider_moves_along_the_history_and_keeps_the_future(board: Board) -> None:
     for _ in range(3):
         board.kill("httpd", "node1")
-    board.view.drawer.open("travel")
-    slider = board.view.drawer.panel("travel")._slider
+    slider = board.view.panels.open("inputs")._slider
     assert (slider.value, slider.max) == (6, 6)
     after = board.session.world
     slider.value = 2
     assert board.session.view().failcounts == {"httpd": {"node1": 1}}  # type: ignore[union-attr]
     assert (slider.value, slider.max) == (2, 6)
-    assert "fail-count" in board.view.advanced_controls.crm_mon.value
     slider.value = 6
     assert board.session.world is after
 
@@ -32,8 +33,7 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
     main = board.session
     board.kill("httpd", "node1")
     board.kill("httpd", "node1")
-    board.view.drawer.open("travel")
-    panel = board.view.drawer.panel("travel")
+    panel = board.view.panels.open("inputs")
     board.controller.seek(2)
     panel._name.value = "what if"
     panel._fork.click()
@@ -58,48 +58,37 @@ def test_a_branch_needs_a_name_of_its_own(board: Board, name: str, why: str) -> 
     assert board.controller.branches.names == ("main",)
 
 
-def test_the_gateway_and_a_cable_are_broken_and_mended(board: Board) -> None:
-    board.view.drawer.open("faults")
-    panel = board.view.drawer.panel("faults")
-    panel._power.click()
-    assert httpd(board) == []
-    assert panel._power.description == "Switch on"
-    panel._power.click()
-    assert panel._power.description == "Switch off"
-    assert httpd(board) != []
-    panel._node.value = "node2"
-    panel._cable.click()
-    assert board.session.world.network.unplugged == {"node2"}
-    assert panel._cable.description == "Plug in"
-    panel._node.value = "node1"
-    assert panel._cable.description == "Unplug"
+def test_node_menu_cuts_and_heals_any_link_of_a_larger_cluster() -> None:
+    board = Board(Session("two-servers", nodes=["a", "b", "c"]))
+    board.view.run_menu_item("node:a", "cut:c")
+    assert board.session.world.network.cuts == {frozenset("ac")}
+    board.view.run_menu_item("node:c", "heal:a")
+    assert not board.session.world.network.cuts
 
 
-def test_a_path_is_cut_and_healed_and_a_host_hidden(board: Board) -> None:
-    board.view.drawer.open("faults")
-    panel = board.view.drawer.panel("faults")
-    panel._path.click()
-    assert board.session.view("node1").nodes["node2"] == "offline"  # type: ignore[union-attr]
-    panel._path.click()
-    assert board.session.view("node1").nodes["node2"] == "online"  # type: ignore[union-attr]
-    panel._reach.click()
-    assert board.session.world.network.unreachable == {("node1", "192.168.0.1")}
-    assert httpd(board) == ["node2"]
-    panel._reach.click()
-    assert board.session.world.network.unreachable == frozenset()
+def test_tab_widget_and_controller_follow_each_other(board: Board) -> None:
+    tabs = board.view.panels._tabs
+    assert (board.controller.tab, tabs.titles) == (
+        "plots",
+        ("Plots", "Terminal", "Explain", "Configuration", "History"),
+    )
+    tabs.selected_index = 3
+    assert board.controller.tab == "configuration"
+    board.controller.tab = "explain"
+    assert (tabs.selected_index, board.view.panels.current) == (2, "why")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("scenario", ["tutorial", "bare"])
-def test_every_panel_opens_everywhere(start: Session, lang: str, scenario: str) -> None:
+def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, lang: str, scenario: str) -> None:
     session = start.fork("") if scenario == "tutorial" else Session("bare", dialect="1.1")
     board = Board(session, lang=lang)
     for key in PANELS:
-        board.view.drawer.open(key)
-        assert board.view.drawer._error.value == "", key
-        assert [each.value for each in board.view.drawer._buttons.values()].count(True) == 1
-    board.view.drawer.open("")
-    assert board.view.drawer._container.children == ()
+        panel = board.view.panels.open(key)
+        assert board.view.panels._pages[key].children == (panel.widget,), key
+    disabled = [state for state in map(json.loads, get_widget_states(board)) if state.get("disabled")]
+    assert disabled
+    assert [state["description"] for state in disabled if not state["tooltip"]] == []
 
 
 def test_clicks_with_an_open_panel_make_no_new_widgets(board: Board) -> None:
@@ -109,23 +98,12 @@ def test_clicks_with_an_open_panel_make_no_new_widgets(board: Board) -> None:
 
     def grown(key: str) -> int:
         """How many widgets come with another click and another opening of a panel that was open before."""
-        board.view.drawer.open(key)
+        board.view.panels.open(key)
         click()
         before = len(widget._instances)
         click()
-        board.view.drawer.open("")
-        board.view.drawer.open(key)
+        board.view.panels.open("plots")
+        board.view.panels.open(key)
         return len(widget._instances) - before
 
     assert dict.fromkeys(PANELS, 0) == {key: grown(key) for key in PANELS}
-
-
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_buttons_of_panels_stand_in_named_groups(lang: str) -> None:
-    board = Board(Session("bare", lang=lang))
-    groups = board.view.drawer.widget.children[0].children
-    assert [group.children[0].value for group in groups] == [
-        translate(f"drawer.{name}", lang) for name in GROUPS.values()
-    ]
-    shown = [each.description for group in groups for each in group.children[1:]]
-    assert shown == [translate(f"panel.{key}", lang) for key in PANELS]

@@ -32,22 +32,21 @@ def content(html: str) -> tuple[str, str]:
 
 
 def opened(board: Board, key: str) -> Any:
-    board.view.drawer.open(key)
-    return board.view.drawer.panel(key)
+    return board.view.panels.open(key)
 
 
 def test_the_session_can_be_downloaded_as_it_is_now(board: Board) -> None:
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     board.power("node1", False)
     assert content(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
 
 
 def test_a_link_leads_another_board_to_the_same_place(board: Board) -> None:
     board.power("node1", False)
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._make_link()
     other = Board(Session("bare", lang=board.lang))
-    box = opened(other, "keep")
+    box = opened(other, "save")
     box._paste.value = f"https://example.org/#{panel._link.value}"
     box._open_pasted()
     assert other.session.world == board.session.world
@@ -61,7 +60,7 @@ def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
     for number in range(30):
         board.session.write("node1", "/root/x", str([hash((number, each)) for each in range(60)]))
     board.controller.refresh()
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._make_link()
     assert "8000" in panel._hint.value
     assert 'role="alert"' in panel._hint.value
@@ -71,7 +70,7 @@ def test_a_report_has_the_predictions(board: Board) -> None:
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
     board.controller.prediction_log.reveal(board.session)
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._make_report()
     name, page = content(panel._report.value)
     assert name == "tutorial.html"
@@ -82,7 +81,7 @@ def test_a_report_has_the_predictions(board: Board) -> None:
 def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._uploaded({"new": ({"content": memoryview(session.dumps().encode())},)})
     assert board.session.nodes == ("x", "y", "z")
     board.power("y", True)
@@ -102,7 +101,7 @@ def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
 )
 def test_what_cannot_be_opened_changes_nothing(board: Board, text: str) -> None:
     session = board.session
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._paste.value = text
     panel._open_pasted()
     assert 'role="alert"' in panel._note.value
@@ -110,17 +109,17 @@ def test_what_cannot_be_opened_changes_nothing(board: Board, text: str) -> None:
 
 
 def test_a_file_that_is_no_text_is_told(board: Board) -> None:
-    panel = opened(board, "keep")
+    panel = opened(board, "save")
     panel._uploaded({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
     assert 'role="alert"' in panel._note.value
 
 
 def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> None:
-    panel = opened(board, "own")
+    panel = opened(board, "import")
     panel.box._text.value = OWN
     panel.box._on_paste()
     assert board.session.nodes == ("alpha", "beta")
-    told = board.view.drawer.panel("own").box._told.value  # of the new drawer
+    told = board.view.panels.open("import").box._told.value
     assert "ocf:heartbeat:SAPInstance" in told
     (node,) = board.session.running()["sap"]
     board.power(node, False)
@@ -133,7 +132,7 @@ def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> Non
 
 def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: Board) -> None:
     session = board.session
-    panel = opened(board, "own")
+    panel = opened(board, "import")
     panel.box.load(STATIC)
     assert board.session is session
     assert panel.box._ask.layout.display is None
@@ -150,7 +149,7 @@ def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: 
 
 @pytest.mark.parametrize(("text", "said"), [("totem {\n}\n", "corosync.conf"), ("<cib", "XML"), (" ", "")])
 def test_what_is_no_configuration_is_said(board: Board, text: str, said: str) -> None:
-    panel = opened(board, "own")
+    panel = opened(board, "import")
     panel.box._text.value = text
     panel.box._on_paste()
     assert 'role="alert"' in panel.box._told.value

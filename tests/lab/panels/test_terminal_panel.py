@@ -11,8 +11,7 @@ from hasim.lab.widgets.base import dispose
 
 @pytest.fixture
 def panel(board: Board) -> TerminalPanel:
-    board.view.drawer.open("terminal")
-    found: TerminalPanel = board.view.drawer.panel("terminal")
+    found: TerminalPanel = board.view.panels.open("terminal")
     return found
 
 

@@ -24,7 +24,6 @@ def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
     assert not shown["incomplete"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
     assert "on node1 died" in shown["summary"]
-    assert board.view.cluster_widget.timeline == board.session.timeline()
     board.undo()
     assert board.view.cluster_widget.view_data["skip_animation"]
     assert len(board.view.cluster_widget.view_data["frames"]) == 1
@@ -100,7 +99,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from hasim.export.report import render_report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
-from hasim.lab.panels.registry import PANELS
+from hasim.lab.panels.tabs import PANELS
 from hasim.lab import Board
 from hasim.session import Session
 from tests.lab.board_inspection import request_plot
@@ -116,9 +115,8 @@ with capture_output() as captured:
 assert "died" in output.data["text/html"] and status in output.data["text/html"]
 assert request_plot(board)["status"] == status
 for name in PANELS:
-    board.view.drawer.open(name)
-    board.view.drawer.panel(name).refresh()
-assert status in board.view.drawer.panel("pictures")._picture.value
+    board.view.panels.open(name).refresh()
+assert [(True, status)] * 2 == [(button.disabled, button.tooltip) for button in board.view.plots._save_buttons]
 assert "httpd on node1: 0" in render_report(board.session)
 """
 

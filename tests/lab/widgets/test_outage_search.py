@@ -10,7 +10,6 @@ from hasim.course.generated.weak_spot import choose_cluster
 from hasim.i18n import LANGUAGES, format_list, translate
 from hasim.importers import parse_config
 from hasim.lab import Board
-from hasim.lab.panels.shortcuts import handle_key
 from hasim.session import Session
 
 
@@ -25,7 +24,7 @@ def searched(board: Board, enough: int) -> None:
     """Press the button, and stop when so many findings are there."""
 
     async def search() -> None:
-        board.view.outage_search.toggle()
+        board.view._handle_input({"key": "x"})
         assert board.view.outage_search.search is not None
         assert board.view.outage_search.search.analysis is None  # the click itself is over before the search begins
         await until(lambda: len(rows(board)) >= enough)
@@ -107,10 +106,13 @@ def test_the_failover_table_is_one_click_away(board: Board) -> None:
 
 def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
     searched(board, 1)
+    page = board.view.panels._pages["outages"]
+    board.view.panels.open("outages")
+    assert board.view.outage_search.widget in page.children
     board.hidden = True
-    assert "none" == board.view.outage_search.widget.layout.display
+    assert board.view.outage_search.widget not in page.children
     board.view.outage_search.close()
-    handle_key(board, "x")
+    board.view._handle_input({"key": "x"})
     assert board.view.outage_search.search is None
 
 
