@@ -113,7 +113,7 @@ def on(line: str, cell: str) -> None:
     node1
     """
     session = kernel.get_session()
-    nodes, outcome = _validate_nodes(session, line.split(), ON_USAGE), StepOutcome()
+    nodes = _validate_nodes(session, line.split(), ON_USAGE)
     with session.undo_group():
         for node in nodes:
             for command in split_commands(cell):
@@ -121,10 +121,9 @@ def on(line: str, cell: str) -> None:
                 result = session.run(node, command)
                 if kernel.CURRENT.view is not None:
                     kernel.CURRENT.view.controller.show_progress()
-                outcome.lines.append(typed)
                 answer = result.stdout + result.stderr
                 print(typed, answer, sep="\n", end="" if answer.endswith("\n") or not answer else "\n")
-        _finish(outcome)
+        _finish()
 
 
 def write(line: str, cell: str) -> None:
@@ -161,14 +160,12 @@ def write(line: str, cell: str) -> None:
     nodes = _validate_nodes(session, names, WRITE_USAGE)
     if not path.startswith("/"):
         raise UsageError(translate("magic.usage", session.lang, usage=WRITE_USAGE))
-    outcome = StepOutcome()
     with session.undo_group():
         for node in nodes:
             result = session.write(node, path, cell)
             saved = translate("magic.saved", session.lang, node=node, path=path, count=len(cell.splitlines()))
-            outcome.lines.append((result.stderr or saved).rstrip("\n"))
-            print(outcome.lines[-1])
-        _finish(outcome)
+            print((result.stderr or saved).rstrip("\n"))
+        _finish()
 
 
 def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]:
@@ -180,10 +177,10 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
     return names
 
 
-def _finish(outcome: StepOutcome) -> None:
-    """Let the cluster settle and show the outcome on the Board."""
+def _finish() -> None:
+    """Let the cluster settle and update the Board. Its status bar is cleared, because the cell shows the output."""
     view = kernel.CURRENT.view
     if view is None or view.controller.should_settle:
         kernel.get_session().settle()
     if view is not None:
-        view.controller.show_outcome(outcome)
+        view.controller.show_outcome(StepOutcome())

@@ -120,7 +120,7 @@ class ConfigurationPanel:
         self._trial: DryRun | None = None
         self._filling = False
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
-        self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="11em", margin="2px"))
+        self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(
             description=translate("tab.configuration", lang), layout=widgets.Layout(width="auto")
         )

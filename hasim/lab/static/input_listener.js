@@ -7,9 +7,10 @@ const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:
 const OVERFLOW = "overflow"; // stands for the toolbar's menu button where a selection is expected
 const USES_ARROW_KEYS = "[role=slider], [role=separator], [role=tab]";
 
-/** Use the preceding text as the ARIA label of every unlabeled form field. */
+/** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
 function labelFields(root) {
   root.querySelector(".hasim-act-more")?.setAttribute("aria-haspopup", "menu");
+  for (const page of root.querySelectorAll(".hasim-page:not(.hasim-page-plots, .hasim-page-terminal)")) page.tabIndex = 0; // it may scroll
   for (const field of root.querySelectorAll("select, textarea, input:not([type=hidden]), [role=slider]")) {
     const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
     if (field.hasAttribute("aria-label") || field.hasAttribute("aria-labelledby") || labels.length) continue;

@@ -4,40 +4,26 @@ from typing import Any
 
 import pytest
 
+from tests.lab.terminal_pane import PaneDriver
+
 pytestmark = pytest.mark.browser
 
 
 def panels(journey: Any) -> None:
-    """Ask why, predict, type a command, look at the events, travel back: each panel answers in its place."""
+    """Ask why, type a command, look at the events and go back: each tab follows the session."""
     page, lang = journey.page, journey.lang
-    journey.open("why")
-    journey.shows(".hasim-why", {"en": "vip runs on node1", "ja": "vip は node1 で動いています"}[lang])
-    journey.photograph("why")
-    journey.open("predict")
-    page.select_option(".hasim-predict-where select", index=3)
-    journey.shows(".hasim-predictions", "node2")
-    journey.open("terminal")
-    page.fill(".hasim-terminal-input", "crm node standby node1")
-    page.press(".hasim-terminal-input", "Enter")
-    journey.shows(".hasim-terminal", "[root@node1 ~]# crm node standby node1")
-    journey.photograph("terminal")
-    journey.open("predict")
-    page.click(".hasim-predict-reveal")
-    journey.shows(".hasim-predictions", {"en": "1 of 1 right", "ja": "1 問中 1 問正解"}[lang])
-    journey.photograph("predict")
-    journey.open("events")
+    journey.open_tab("explain")
+    journey.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で動いています"}[lang])
+    journey.open_tab("terminal")
+    PaneDriver(page).run("crm node standby node1")
+    journey.runs("httpd", "node2")
+    journey.open_tab("events")
     journey.shows(".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang])
-    journey.photograph("events")
-    journey.open("faults")
-    page.wait_for_selector(".hasim-fault-host")
-    journey.photograph("faults")
-    journey.open("travel")
+    journey.open_tab("inputs")
     page.focus(".hasim-moment .noUi-handle")
-    page.keyboard.press("ArrowLeft")
-    page.keyboard.press("ArrowLeft")
+    page.keyboard.press("Home")
     journey.runs("httpd", "node1")
     journey.shows(".hasim-inputs [aria-current]", "0.")
-    journey.photograph("travel")
 
 
 def places(journey: Any) -> list[Any]:
@@ -56,14 +42,11 @@ def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[in
         assert journey.click(".hasim-act-kill")["blank"] == 0
         assert places(journey) == before
     journey.runs("httpd", "node2")
-    journey.page.wait_for_selector(".hs-plot img[alt*='0 → 1']")
+    journey.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
     journey.shows(".hasim-log", "kill -9")
-    journey.more()
-    journey.shows(".hasim-screen", "Started node2")
     for _ in range(3):
         journey.click(".hasim-act-undo")
     journey.runs("httpd", "node1")
-    journey.lacks(".hasim-screen", "fail-count")
     panels(journey)
 
 
@@ -128,7 +111,7 @@ def test_why_leads_to_the_statement_and_to_what_it_would_take(journey: Any) -> N
     for _ in range(3):
         journey.click(".hasim-act-kill")
     page = journey.page
-    journey.open("why")
+    journey.open_tab("why")
     journey.shows(".hasim-why", "migration-threshold=3")
     page.click(".hasim-origin summary >> nth=0")
     page.wait_for_selector(".hasim-origin[open] mark")

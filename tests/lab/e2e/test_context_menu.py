@@ -7,32 +7,25 @@ import pytest
 pytestmark = pytest.mark.browser
 
 
-def choose(journey: Any, pick: str, offer: str) -> None:
-    """Click on something in the picture, then on something in its menu."""
-    journey.page.click(f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{pick}']")
-    journey.photograph(f"menu-{offer.split(':')[0]}")
-    journey.page.click(f".hasim-menu [data-hasim-menu-item='{offer}']")
-
-
 @pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
 def test_machines_resources_and_paths_are_broken_where_they_are_seen(where: str, lang: str, journey: Any) -> None:
     getattr(journey, where)(lang=lang)
     journey.board()
-    choose(journey, "resource:httpd@node1", "kill:httpd")
+    journey.choose("resource:httpd@node1", "kill:httpd")
     journey.runs("httpd", "node1", "1/3")
-    choose(journey, "node:node1", "standby")
+    journey.choose("node:node1", "standby")
     journey.runs("httpd", "node2")
-    choose(journey, "host:192.168.0.1", "unreachable:node2")
+    journey.choose("host:192.168.0.1", "unreachable:node2")
     journey.page.wait_for_selector(".hs-wire.lost")
-    choose(journey, "host:192.168.0.1", "reachable:node2")
+    journey.choose("host:192.168.0.1", "reachable:node2")
     journey.runs("httpd", "node2")
-    choose(journey, "link:node1|node2", "cut")
+    journey.choose("link:node1|node2", "cut")
     journey.page.wait_for_selector(".hs-link.cut")
-    choose(journey, "link:node1|node2", "heal")
+    journey.choose("link:node1|node2", "heal")
     journey.page.wait_for_selector(".hs-link:not(.cut)")
-    choose(journey, "node:node1", "online")
-    choose(journey, "resource:vip@node2", "why")
-    journey.page.wait_for_selector(".hasim-explanation .hasim-cause")
+    journey.choose("node:node1", "online")
+    journey.choose("resource:vip@node2", "why")
+    journey.page.wait_for_selector(".hasim-why .hasim-cause")
 
 
 def test_the_keyboard_reaches_everything_in_the_picture(journey: Any) -> None:

@@ -83,26 +83,6 @@ def test_a_second_tab_shows_the_same(journey: Journey) -> None:
     other.close()
 
 
-IN_SIGHT = """(selector) => {
-  const part = document.querySelector(selector)?.getBoundingClientRect();
-  return !!part && part.height > 0 && part.top >= 0 && part.top < window.innerHeight - 60;
-}"""
-
-
-def test_what_was_opened_is_in_sight_and_a_cell_brings_the_picture_back(journey: Journey) -> None:
-    journey.page.set_viewport_size({"width": 1280, "height": 720})
-    journey.lab(browser.BOARD)
-    present(journey.page)
-    for panel, part in (("terminal", ".hasim-terminal-input"), ("configure", ".hasim-drawer")):
-        journey.open(panel)
-        journey.page.wait_for_function(IN_SIGHT, arg=part)
-        journey.photograph(f"opened-{panel}")
-    journey.page.wait_for_function(f"(selector) => !({IN_SIGHT})(selector)", arg=".hs-diagram")
-    journey.add_cell(KILL)
-    journey.page.wait_for_function(IN_SIGHT, arg=".hs-diagram")
-    journey.photograph("opened-cell")
-
-
 def test_a_cell_without_a_cluster_says_which_one_makes_it(journey: Journey) -> None:
     journey.lab(KILL)
     assert "Run the cell that makes one" in journey.page.inner_text(".jp-OutputArea-output")

@@ -4,6 +4,8 @@ from typing import Any
 
 import pytest
 
+from scripts import browser
+
 pytestmark = pytest.mark.browser
 
 
@@ -13,8 +15,8 @@ def test_play_jump_fork_and_compare(journey: Any) -> None:
     journey.board()
     for _ in range(3):
         journey.click(".hasim-act-kill")
-    journey.open("travel")
-    page.select_option(".hasim-pace select", index=3)
+    journey.open_tab("inputs")
+    browser.evaluate_in_kernel(page, "setattr(board.controller.player, 'interval', 0.2)")
     page.click(".hasim-unfold")
     page.wait_for_selector(".hasim-play:not([disabled])")
     page.click(".hasim-play")
@@ -35,14 +37,13 @@ def test_play_jump_fork_and_compare(journey: Any) -> None:
     page.fill(".hasim-branch input", "what if")
     page.click(".hasim-fork")
     page.wait_for_function("() => document.querySelector('.hasim-branches select').value === 'what if'")
-    journey.click(".hasim-standby-node1")
-    journey.open("compare")
+    journey.choose("node:node1", "standby")
+    journey.runs("httpd", "node2")
+    journey.open_tab("compare")
     page.wait_for_selector(".hasim-compare figure + figure img")
     journey.shows(".hasim-compare table", "what if")
     journey.photograph("compare")
-    journey.open("travel")
-    page.click("button.hasim-live")
-    journey.shows(".hasim-log", "Nothing will happen")
+    journey.open_tab("inputs")
     page.click(".hasim-delete")
     page.wait_for_selector(".hasim-delete[disabled]")
     journey.runs("httpd", "node1")

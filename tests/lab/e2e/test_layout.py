@@ -5,7 +5,9 @@ from typing import Any
 import pytest
 
 from hasim.lab.panels.tabs import DIALOGS, PANELS
+from scripts import browser
 from tests.lab.journey import DIAGRAM_IN_VIEW, Journey
+from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
 
@@ -49,10 +51,54 @@ def test_diagram_is_visible_and_accessible_with_every_panel(journey: Journey, la
             violations[panel] = find_violations(page)
             if panel in DIALOGS:
                 page.click(".hasim-dialog-close")
-        for opener in (".hasim-act-more", "[data-hasim-selection='node:node1']"):
+        for name, opener in {"overflow": ".hasim-act-more", "node": "[data-hasim-selection='node:node1']"}.items():
             page.click(opener)
             page.wait_for_selector(".hasim-menu")
-            journey.photograph(f"layout-menu-{len(opener)}")
-            violations[opener] = find_violations(page)
+            journey.photograph(f"layout-menu-{name}")
+            violations[name] = find_violations(page)
             page.keyboard.press("Escape")
     assert {name: lines for name, lines in violations.items() if lines} == {}
+
+
+FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input')"
+
+
+def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(journey: Journey) -> None:
+    page, keys = journey.page, journey.page.keyboard
+    page.set_viewport_size({"width": 1280, "height": 720})
+    journey.lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
+    for _ in range(2):  # Neither Run All nor a reload moves the focus.
+        PaneDriver(page).wait_for_text("[root@node1 ~]#")
+        page.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        assert not page.evaluate(FOCUS_IN_TERMINAL)
+        journey.save()
+        page.reload()
+        page.wait_for_function(browser.READY)
+    journey.add_cell('exercise("scores/home")')
+    page.wait_for_function(FOCUS_IN_TERMINAL)
+    keys.type("crm node standby node1\n")
+    PaneDriver(page).wait_for_text("crm node standby node1")
+    page.wait_for_selector(".hasim-act-undo:enabled:visible")
+    page.wait_for_function(DIAGRAM_IN_VIEW)
+    journey.photograph("layout-exercise")
+
+    panels = page.locator(".hasim-panels:visible")
+    height = panels.bounding_box()["height"]
+    page.focus(".hasim-splitter:visible")
+    keys.press("ArrowUp")
+    assert panels.bounding_box()["height"] > height + 10
+    for key in ("Tab", "ArrowRight", "Enter"):
+        keys.press(key)
+    page.wait_for_selector(".hasim-why:visible")
+    page.focus(".hasim-act-more:visible")
+    keys.press("Enter")
+    page.wait_for_selector(".hasim-menu [aria-disabled]:focus")
+    for key in ("End", "Enter"):
+        keys.press(key)
+    page.wait_for_selector(".hasim-dialog-close:focus")
+    keys.press("Escape")
+    page.wait_for_selector(".hasim-why:visible")
+    page.set_viewport_size({"width": 900, "height": 900})
+    page.wait_for_selector(".hasim-dock-top")
+    page.wait_for_function(DIAGRAM_IN_VIEW)
+    journey.photograph("layout-narrow")

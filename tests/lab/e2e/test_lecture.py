@@ -5,6 +5,8 @@ from typing import Any
 
 import pytest
 
+from tests.lab.terminal_pane import PaneDriver
+
 pytestmark = pytest.mark.browser
 
 SCRIPT = [
@@ -33,8 +35,7 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
     journey.board()
     page.click(".hasim-script-next")
     journey.shows(".hasim-note", "マシンが 2 台")
-    journey.open("teach")
-    page.click(".hasim-large-switch input")
+    journey.choose("overflow", "large")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
     journey.photograph("teach-large")
     page.click(".hasim-script-next")
@@ -58,13 +59,13 @@ def test_a_whole_lesson_by_keyboard_only(journey: Any) -> None:
     journey.shows(".hasim-keys", "next event")
     journey.photograph("keys")
     keys.press("Escape")
-    page.wait_for_function("() => !document.querySelector('.hasim-keys')")
+    page.wait_for_selector(".hasim-keys", state="hidden")
     keys.press("1")
     page.wait_for_selector(".hasim-menu button:focus")
     keys.press("Enter")
     journey.runs("httpd", "node1", "1/3")
     keys.press("u")
-    journey.lacks(".hasim-screen", "fail-count")
+    journey.lacks(".hs-diagram", "1/3")
     keys.press("PageDown")
     journey.shows(".hasim-note", "One web server")
     keys.press("PageDown")
@@ -72,13 +73,11 @@ def test_a_whole_lesson_by_keyboard_only(journey: Any) -> None:
     keys.press("h")
     journey.runs("httpd", "node2")
     keys.press("w")
-    journey.shows(".hasim-why", "vip")
+    journey.shows(".hasim-why", "httpd runs on node2")
     keys.press("ArrowLeft")
     keys.press("ArrowLeft")
     journey.runs("httpd", "node1")
     keys.press("m")
-    page.wait_for_selector(".hasim-terminal-input")
-    page.focus(".hasim-terminal-input")
-    keys.type("echo nsu?")
-    keys.press("Enter")
-    journey.shows(".hasim-log", "echo nsu?")
+    page.wait_for_selector(".hasim-terminal[data-hasim-mode=prompt] .hasim-terminal-input:focus", state="attached")
+    keys.type("echo $((6 * 7))nsu?\n")  # These letters are shortcuts outside the terminal.
+    PaneDriver(page).wait_for_text("42nsu?")

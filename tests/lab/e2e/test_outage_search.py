@@ -13,7 +13,7 @@ def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
     journey.lab(lang="ja")
     journey.board()
     page = journey.page
-    assert page.locator(".hasim-outages-find").bounding_box()["y"] < 700  # in sight without scrolling
+    journey.open_tab("outages")
     page.focus(".hasim-outages-find")
     page.keyboard.press("Enter")
     happens = translate("check.event.cut", "ja", node="node1", other="node2")

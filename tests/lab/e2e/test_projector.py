@@ -6,6 +6,7 @@ import pytest
 
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
+from tests.lab.journey import DIAGRAM_IN_VIEW
 
 pytestmark = pytest.mark.browser
 
@@ -43,7 +44,12 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: A
     page.wait_for_selector(".hasim-fullscreen .hs-diagram")
     for key in "dd":
         keys.press(key)
-    keys.press("Escape")  # `d` has opened and closed a panel
+    keys.press("w")
+    journey.shows(".hasim-why", "runs on")
+    page.wait_for_function(DIAGRAM_IN_VIEW)
+    journey.photograph("projector-tabs")
+    keys.press("Escape")
+    page.wait_for_selector(".hasim-panels", state="hidden")
     keys.press("PageDown")
     journey.shows(".hasim-note", "node2")
     journey.runs("httpd", "node2")

@@ -1,11 +1,11 @@
-"""The plot in the side panel is current and visible after every step."""
+"""The plot in the Plots tab is current and visible after every step."""
 
 import json
 
 import pytest
 
 from scripts import browser
-from tests.lab.journey import PLOT_IN_VIEW, Journey
+from tests.lab.journey import DIAGRAM_IN_VIEW, Journey
 from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
@@ -22,14 +22,14 @@ def open_lesson(journey: Journey, number: str, lang: str) -> dict[str, str]:
 
 def read_plot(journey: Journey, attribute: str = "alt") -> str:
     journey.page.wait_for_selector(f"{browser.PLOT}:visible")
-    journey.page.wait_for_function(PLOT_IN_VIEW)
+    journey.page.wait_for_function(DIAGRAM_IN_VIEW)
     return str(journey.page.get_attribute(f"{browser.PLOT}:visible", attribute))
 
 
 def test_kill_cleanup_and_move_update_both_plots(journey: Journey) -> None:
     page = journey.page
     journey.run_cell(next(iter(open_lesson(journey, "01", "en"))))
-    images, box = {read_plot(journey, "src")}, page.locator(".hs-plot").bounding_box()
+    images, box = {read_plot(journey, "src")}, page.locator(".hasim-plot").bounding_box()
     for action, placement, counts in (
         ("kill", "node1 → stopped → node1", "0 → 1"),
         ("cleanup", "node1 → stopped → node1", "0 → 1 → 0"),
@@ -43,7 +43,7 @@ def test_kill_cleanup_and_move_update_both_plots(journey: Journey) -> None:
         assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == placement.split()[-1:]
         query = "session.fork('').run('node1', 'crm_failcount -G -r httpd -N node1').stdout"
         assert f"value={counts[-1]}" in browser.evaluate_in_kernel(page, query)
-        assert page.locator(".hs-plot").bounding_box() == pytest.approx(box, abs=1)
+        assert page.locator(".hasim-plot").bounding_box() == pytest.approx(box, abs=1)
         images.add(read_plot(journey, "src"))
     assert len(images) == 4
     journey.save()
@@ -57,6 +57,12 @@ def test_kill_cleanup_and_move_update_both_plots(journey: Journey) -> None:
     )
     journey.click(".hasim-act-undo")
     assert "httpd: node1 → stopped → node1;" in read_plot(journey)
+    page.select_option(".hasim-plot-kind select", label="Scores")
+    page.wait_for_selector(f"{browser.PLOT}[width]")
+    journey.photograph("plot-scores")
+    with page.expect_download() as download:
+        page.click(".hasim-plot-svg")
+    assert download.value.path().read_bytes().startswith(b"<?xml")
 
 
 def test_answered_prediction_saves_its_figure(journey: Journey) -> None:

@@ -6,7 +6,7 @@ import pytest
 from IPython.core.error import UsageError
 
 from hasim.course.predictions import Prediction
-from hasim.course.question import ClusterQuestion
+from hasim.course.question import ClusterQuestion, list_node_answers
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict

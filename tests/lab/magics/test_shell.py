@@ -49,7 +49,7 @@ def test_a_command_given_in_any_way_moves_the_board_of_its_session(start: Sessio
     magics.post_run_cell()
     assert [each.controller.is_stale for each in boards] == [False, False]
     magics.on("node1", "crm node standby node1")
-    assert boards[1].controller.outcome.lines == ["[root@node1 ~]# crm node standby node1"]
+    assert (boards[1].controller.is_stale, boards[1].controller.outcome.lines) == (False, [])
 
 
 @pytest.mark.parametrize(

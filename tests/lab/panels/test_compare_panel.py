@@ -57,7 +57,7 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
     board.controller.fork_branch("what if")
     board.standby("node1")
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
-    panel = board.view.panels.open("compare")
+        panel = board.view.panels.open("compare")
     first = board.controller.branches.names[0]
     assert (panel._left.value, panel._right.value) == (first, "what if")
     html = panel._shown.value

@@ -80,7 +80,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
 
     resetSizes() {
       const narrow = this.split.orientation === "vertical";
-      this.split.setRelativeSizes(narrow ? [45, 55] : [54, 46]);
+      this.split.setRelativeSizes(narrow ? [45, 55] : [50, 50]);
     }
 
     /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
