@@ -1,0 +1,125 @@
+"""The running clock of a Board."""
+
+import asyncio
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from hasim.lab import Board
+from hasim.lab.model import clock
+from hasim.lab.model.timer_loop import TimerLoop
+from hasim.lab.notebook import CELL
+from hasim.session import Session
+
+Wait = Callable[[Board, float], None]
+
+
+@pytest.fixture
+def wait(monkeypatch: pytest.MonkeyPatch) -> Wait:
+    """A function that lets real time appear to pass, in ticks of half a second."""
+    now = [0.0]
+    monkeypatch.setattr(clock, "monotonic", lambda: now[0])
+    monkeypatch.setattr(TimerLoop, "play", lambda *_: None)
+
+    def wait(board: Board, seconds: float) -> None:
+        for _ in range(round(seconds * 2)):
+            now[0] += 0.5
+            if board.controller.clock_running:
+                board.controller.clock.tick()
+
+    return wait
+
+
+def test_failure_is_noticed_at_the_next_monitor(board: Board, wait: Wait) -> None:
+    board.controller.toggle_clock()
+    wait(board, 2)
+    board.kill("httpd")
+    assert board.controller.clock_running
+    assert board.session.time < 3
+    assert board.session.running()["httpd"] == []
+    wait(board, 20)
+    assert board.session.failcounts()["fail_count"].tolist() == [1]
+    assert board.session.running()["httpd"] == ["node1"]
+    assert [step.input.is_tick for step in board.session.history] == [True, False, True]
+
+
+def test_diagram_shows_the_present_with_the_latest_headline(board: Board, wait: Wait) -> None:
+    board.controller.toggle_clock()
+    board.kill("httpd")
+    headlines = []
+    for _ in range(40):
+        wait(board, 0.5)
+        data = board.view.cluster_widget.view_data
+        assert data["frames"][-1]["time"] == board.session.world.time
+        assert data["skip_animation"]
+        assert not data["incomplete"]
+        headlines.append(data["summary"])
+    assert all("httpd" in headline for headline in headlines)
+    assert headlines[0] != headlines[-1]
+    board.controller.toggle_clock()
+    assert board.view.cluster_widget.view_data["summary"] == headlines[-1]
+
+
+def test_quiet_ticks_do_not_refresh_or_save(start: Session, wait: Wait, tmp_path: Path) -> None:
+    board = Board(start.fork(""), autosave=str(tmp_path))
+    board.cleanup("httpd")
+    board.controller.toggle_clock()
+    (file,) = tmp_path.iterdir()
+    revision, saved = board.controller.revision, file.read_text(encoding="utf-8")
+    wait(board, 5)
+    assert board.controller.ticks == 10
+    assert (board.controller.revision, file.read_text(encoding="utf-8")) == (revision, saved)
+    board.controller.toggle_clock()
+    assert Session.load(file).time == board.session.time
+
+
+def test_undo_reverts_the_last_command_and_pauses(board: Board, wait: Wait) -> None:
+    board.controller.toggle_clock()
+    wait(board, 1)
+    board.kill("httpd")
+    wait(board, 3)
+    board.undo()
+    assert (board.session.time, board.controller.clock_running) == (1, False)
+    board.controller.toggle_clock()
+    wait(board, 1)
+    assert (board.session.time, board.session.can_redo) == (2, False)
+    board.session.undo()  # as from a cell
+    wait(board, 1)
+    assert (board.session.can_redo, board.controller.clock_running) == (True, False)
+
+
+def test_time_stands_still_during_a_cell(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
+    board.controller.toggle_clock()
+    with monkeypatch.context() as patch:
+        patch.setattr(CELL, "is_running", True)
+        wait(board, 60)
+    assert board.session.time == 0
+    wait(board, 0.5)
+    assert board.session.time == clock.MAX_TICK
+
+
+def test_forgotten_clock_pauses(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(clock, "IDLE_MINUTES", 0.5)
+    board.controller.toggle_clock()
+    wait(board, 20)
+    board.cleanup("httpd")
+    wait(board, 20)
+    assert board.controller.clock_running
+    wait(board, 20)
+    assert not board.controller.clock_running
+    assert "without input" in board.controller.outcome.error
+
+
+def test_error_ends_the_task(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail(_: float) -> None:
+        raise RuntimeError("broken model")
+
+    async def run() -> None:
+        board.controller.toggle_clock()
+        await asyncio.wait(asyncio.all_tasks() - {asyncio.current_task()})
+
+    monkeypatch.setattr(board.session, "tick", fail)
+    asyncio.run(run())
+    assert not board.controller.clock_running
+    assert "broken model" in board.controller.outcome.error
