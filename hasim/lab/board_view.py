@@ -59,6 +59,7 @@ class BoardView:
         controller.player.observe(lambda _: self.panels.refresh(), "playing")
         self.widget = self._arrange_widgets()
         controller.observe(self._on_progress, "progress")
+        controller.observe(self._on_tick, "ticks")
         controller.observe(self._on_branches_replaced, "branches")
         controller.observe(self._on_mode_change, ["large", "expanded"])
         controller.observe(self._on_explained, "explained")
@@ -150,7 +151,8 @@ class BoardView:
             else:
                 self._score_subject.follow_constraints()
                 with self.cluster_widget.hold_sync():
-                    self.animator.show(controller.session, self.title)
+                    show = self.animator.show_present if controller.clock_running else self.animator.show
+                    show(controller.session, self.title)
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
@@ -173,8 +175,12 @@ class BoardView:
         if not change["new"]:
             self._score_subject.choose("")
 
-    def _on_progress(self, _: object) -> None:
+    def _on_tick(self, _: object) -> None:
         if not self.controller.hidden:
+            self.animator.show_present(self.controller.session, self.title)
+
+    def _on_progress(self, _: object) -> None:
+        if not (self.controller.hidden or self.controller.clock_running):
             try:
                 self.animator.show_first_frame(self.controller.session, self.title)
             except Exception as error:  # The step must go on; the refresh after it displays the error.

@@ -210,6 +210,7 @@ class PredictionPrompt:
         for choice in self._buttons.values():
             update_traits(choice, disabled=True)
         controller, log = self._controller, self._controller.prediction_log
+        controller.clock_running = False  # The verdict needs the cluster to settle.
         prediction = Prediction(self._question, answer, controller.session.time)
         if answer:
             update_traits(self._buttons[answer], button_style="primary")

@@ -15,9 +15,9 @@ from hasim.lab.widgets.base import load_css
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
 from hasim.session import Session
-from hasim.session.steps import Step
+from hasim.session.steps import Step, find_last_group
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
-from hasim.views.animation.serialize import describe_outage
+from hasim.views.animation.serialize import describe_outage, serialize_view
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
@@ -38,6 +38,8 @@ class ClusterWidget(anywidget.AnyWidget):
     _css = CLUSTER_VIEW_CSS + load_css("large_mode")
     board = traitlets.Unicode().tag(sync=True)
     view_data = traitlets.Dict().tag(sync=True)
+    present = traitlets.Dict().tag(sync=True)
+    """The `frame` that replaces the last one of animation `number` while the clock runs and nothing happens."""
     scores = traitlets.Dict().tag(sync=True)
     """The result of `build_score_overlay`. The page clears it when the user hides the scores."""
 
@@ -78,6 +80,8 @@ class ClusterAnimator:
         self._next: tuple[World | None, tuple[Step, ...]] = None, ()
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
+        self._episode: tuple[int, int] | None = None
+        """While the clock runs: the index of the first step that the caption describes, and the events since then."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
@@ -117,15 +121,57 @@ class ClusterAnimator:
         before, new = self._find_new_steps(session)
         if not new and self._shown_world is session.world:
             return
-        self._shown_world = session.world
+        self._episode = None
+        animation = build_animation(before, new, self.lang) if new else build_still(session.world)
+        self._publish(session, name, before, new, animation, at_rest=not new)
+        self._mark_shown(session, may_continue=bool(new))
+
+    def show_present(self, session: Session, name: str) -> None:
+        """Show the current state of a running clock, captioned with the last notable input and its consequences."""
+        history = session.history
+        before, new = self._find_new_steps(session)
+        if any(not step.input.is_tick for step in new):
+            animation = build_animation(before, new, self.lang)
+            if animation.summary:
+                self._episode = len(history) - len(new), _count_events(new)
+                self._publish(session, name, before, new, animation, at_rest=True)
+                self._mark_shown(session, may_continue=True)
+                return
+        start, shown_events = self._episode or (find_last_group(history), -1)
+        steps = history[start:]
+        self._episode = start, _count_events(steps)
+        if self._episode[1] != shown_events or self._shown_world is None:
+            before = history[start - 1].world if start else session.initial_world
+            self._publish(session, name, before, steps, build_animation(before, steps, self.lang), at_rest=True)
+            self._unfinished = None
+        elif self._widget is not None:
+            frame = serialize_view(build_cluster_view(session.world), self.lang)
+            self._widget.present = {"number": self._widget.view_data["number"], "frame": frame}
+        self._mark_shown(session, may_continue=False)
+
+    def _publish(
+        self,
+        session: Session,
+        name: str,
+        before: World,
+        new: tuple[Step, ...],
+        animation: ClusterAnimation,
+        *,
+        at_rest: bool,
+    ) -> None:
+        """Send the complete animation of the steps `new`."""
         self._number = self._number or next(self._numbers)
-        self.animation = build_animation(before, new, self.lang) if new else build_still(session.world)
+        self.animation = animation
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = build_animation(before, new, self.second_language).summary if new and self.second_language else ""
-        self._send(session, name, self.animation, at_rest=not new, moved=moved, also=also)
+        self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
+
+    def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
+        """End the animation, unless further steps of the running cell may continue it."""
+        self._shown_world = session.world
         self._next = session.initial_world, session.history
-        if not new or not CELL.is_running:
+        if not (may_continue and CELL.is_running):
             self.finish()
 
     def finish(self) -> ShownAnimation | None:
@@ -186,6 +232,10 @@ class ClusterAnimator:
             "translation": also,
             "labels": get_labels(self.lang) | ({"hint": outage_hint} if outage_hint else {}),
         }
+
+
+def _count_events(steps: tuple[Step, ...]) -> int:
+    return sum(len(step.records) for step in steps)
 
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:

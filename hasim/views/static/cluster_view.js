@@ -41,7 +41,19 @@ function render({ model, el }) {
     return { frame, labels: data.labels, moved: isResult ? data.moved : {}, scores, hasScores, hideScores, isResult };
   }
 
+  // Replacing an element while the pointer is down on it would lose the click, so a still frame waits for the release.
+  let isPressed = false, isDrawDeferred = false;
+  const pointerListeners = new AbortController();
+  view.addEventListener("pointerdown", ({ button }) => { isPressed = button === 0; });
+  for (const type of ["pointerup", "pointercancel"])
+    window.addEventListener(type, () => {
+      isPressed = false;
+      if (isDrawDeferred) setTimeout(drawDiagram); // after the click event
+    }, { capture: true, signal: pointerListeners.signal });
+
   function drawDiagram(animate = false) {
+    isDrawDeferred = isPressed && data.skip_animation;
+    if (isDrawDeferred) return;
     if (data.placeholder) view.replaceChildren(createElement("div", "hs-placeholder", data.placeholder));
     else diagram.show(createScene(current, isResultShown), animate && !prefersReducedMotion());
   }
@@ -110,6 +122,14 @@ function render({ model, el }) {
     drawFrame(data.frames.length - 1, false, true);
   }
 
+  /** Update the last frame to the time of the running clock, without touching the caption's list or the announcement. */
+  function showPresent() {
+    const { number, frame } = model.get("present") ?? {}, last = data.frames.length - 1;
+    if (number !== data.number || frame.time < data.frames[last].time) return;
+    Object.assign(data.frames[last], frame);
+    if (current === last && !isPlaying()) drawFrame(last, false, true);
+  }
+
   function update(isFirst) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
@@ -120,7 +140,7 @@ function render({ model, el }) {
     root.setAttribute("aria-label", data.labels.region);
     narration.update(data);
     rescale();
-    announcement.textContent = data.summary;
+    if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
     isSkipped = isSkipped && isContinuation;
     if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
     else if (isContinuation) { current = Math.min(current, data.frames.length - 1); markPlaying(); scheduleNextFrame(); }
@@ -150,16 +170,20 @@ function render({ model, el }) {
   root.addEventListener("click", skip, { capture: true });
   const onChange = () => update(false);
   model.on("change:view_data", onChange);
+  model.on("change:present", showPresent);
   model.on("change:scores", redraw);
   model.on("msg:custom", downloadSvg);
   update(true);
+  showPresent();
   return () => {
     stop();
     spoilerStyle.remove();
     narration.dispose();
     resizeObserver.disconnect();
+    pointerListeners.abort();
     window.removeEventListener("keydown", skip, { capture: true });
     model.off("change:view_data", onChange);
+    model.off("change:present", showPresent);
     model.off("change:scores", redraw);
     model.off("msg:custom", downloadSvg);
   };

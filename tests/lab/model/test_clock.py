@@ -50,8 +50,9 @@ def test_diagram_shows_the_present_with_the_latest_headline(board: Board, wait: 
     headlines = []
     for _ in range(40):
         wait(board, 0.5)
-        data = board.view.cluster_widget.view_data
-        assert data["frames"][-1]["time"] == board.session.world.time
+        data, present = board.view.cluster_widget.view_data, board.view.cluster_widget.present
+        frame = present["frame"] if present.get("number") == data["number"] else data["frames"][-1]
+        assert frame["time"] == board.session.world.time
         assert data["skip_animation"]
         assert not data["incomplete"]
         headlines.append(data["summary"])
