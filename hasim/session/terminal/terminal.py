@@ -193,7 +193,7 @@ class Terminal:
         """
         self.sync()
         job, mode = self._state.job, self.mode
-        checkpoint = job and job.checkpoint
+        checkpoint = job.checkpoint if job else None
         if not isinstance(mode, PromptMode) or (job and not checkpoint):
             return LineCompletion(line, cursor)
         completion = complete_line(self.session.world, job.login.node if job else self.host, line, cursor, checkpoint)

@@ -71,15 +71,15 @@ class _CommandLoop:
             shell.context.err(" ".join(str(refusal).split()) + "\n")
             del shell.stack[len(path) + 1 :]
             succeeded = False
-        if not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
-            terminal.notices += [*terminal.screen, f"hasim: dropped an uncommitted change: {line}\n"]
         answers = terminal.replies[position : terminal.position]
         if shell.open_draft is None or shell.open_draft is not draft or not shell.open_draft.has_changed:
             self.staged = []
         if shell.open_draft is not None and shell.open_draft.has_changed and shell.open_draft.cib is not cib:
             self.staged += [" ".join([*path[1:], line]), *answers]
-        elif succeeded and shell.shadow == shadow and self._copy_settings() != settings:
+        elif shell.shadow == shadow and self._copy_settings() != settings:
             self.settings += [" ".join([*path, line]), *answers]
+        elif not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
+            terminal.notices += [*terminal.screen, f"hasim: dropped an uncommitted change: {line}\n"]
 
     def _copy_settings(self) -> list[dict[str, object]]:
         return [dict(getattr(state, "__dict__", {})) for state in (self.shell.scratch_status, self.shell.report)]
