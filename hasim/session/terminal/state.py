@@ -9,7 +9,7 @@ from hasim.linux.reachability import find_machine
 from hasim.linux.tty import FollowRequest, LineRequest, ReplCheckpoint, Reply, TerminalWait
 from hasim.pacemaker import MutableCluster, World
 
-SCROLLBACK_LENGTH = 100_000
+SCROLLBACK_LENGTH = 50_000
 """The number of characters at which the older half of the scrollback is dropped."""
 _CONTROL_CHARACTERS = re.compile(r"\x1b\[[0-9;?]*[a-zA-Z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 

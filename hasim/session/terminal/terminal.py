@@ -351,7 +351,7 @@ class Terminal:
             lost = state.job.login
         if lost is not None:
             self._typeahead.clear()
-            before = len(self.session.history), state
+            before = len(self.session.history), self._saved[id(self._last_step)][1] if state.is_in_dialog else state
             state = state.with_output(self._get_stream())
             if not "".join(state.scrollback[-1:]).endswith(format_connection_lost(lost.node)):
                 state = state.with_output(format_connection_lost(lost.host))

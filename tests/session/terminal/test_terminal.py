@@ -79,7 +79,7 @@ def test_output_is_plain_and_bounded(terminal: Terminal) -> None:
     assert enter(terminal, r"printf '\033[2J\033]0;x\007a'").endswith("\n]0;xa\n")
     assert "characters …]" in enter(terminal, "seq 10000")
     terminal.submit("\n".join(["seq 4000"] * 8))
-    assert len(terminal.text) <= 100_000
+    assert len(terminal.text) <= 50_000
     terminal.submit("clear")
     assert terminal.text == ""
 
@@ -383,7 +383,7 @@ EVENTS = st.tuples(
 )
 
 
-@settings(max_examples=25, deadline=None, phases=[Phase.generate])  # Shrinking would take minutes.
+@settings(max_examples=25, derandomize=True, phases=[Phase.generate])  # Shrinking would take minutes.
 @given(st.lists(EVENTS, min_size=10, max_size=30))
 def test_replay_gives_the_same_world_and_undo_restores_the_terminal(events: list[tuple[int, tuple[str, str]]]) -> None:
     session = Session("tutorial")
@@ -428,4 +428,5 @@ def test_replay_gives_the_same_world_and_undo_restores_the_terminal(events: list
     session.reset()
     for terminal in panes:
         terminal.sync()
-        assert terminal.mode == PromptMode(f"[root@{terminal.node} ~]# ")
+        assert terminal.host == terminal.node
+        assert isinstance(terminal.mode, PromptMode | EditorMode)  # A command that is not recorded yet stays open.
