@@ -83,4 +83,4 @@ def test_animation_reports_config_changes() -> None:
     output = [
         frame.text for item in animate_incident(read_incident(export_pe_inputs(session)), "en") for frame in item.frames
     ]
-    assert "node1 went on standby." in output
+    assert "node1 was put in standby mode." in output

@@ -20,10 +20,11 @@ _output.render_overview = lambda *_: _output.RenderedPlot(b"", "image/png", "", 
 WATCH_STATES = f"""\
 import sys; sys.path.append({str(NOTEBOOKS.parent)!r})
 from tests.support.plot_oracle import NotebookVerifier; _verifier = NotebookVerifier(get_ipython())
+from tests.support.caption_oracle import NarrationVerifier; _narration = NarrationVerifier(get_ipython())
 """
 EDITIONS = {
     "en": ("", ""),
-    "ja": (WATCH_STATES, "_verifier.verify()"),
+    "ja": (WATCH_STATES, "_verifier.verify(); _narration.verify()"),
     "en-pcs": (SKIP_FIGURES, ""),
     "ja-pcs": (SKIP_FIGURES, ""),
 }

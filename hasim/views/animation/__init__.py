@@ -1,14 +1,25 @@
 """Animations of a session: cluster views at its notable events, each with a caption.
 
 Events and inputs become captions, captions are grouped into keyframes, and keyframes are replayed to get frames.
+The headline combines the most important captions with the final state.
 """
 
 from hasim.views.animation.frames import (
+    AnimationEvent,
     AnimationFrame,
     ClusterAnimation,
     build_animation,
     build_animations,
     build_still,
 )
+from hasim.views.animation.headline import build_headline
 
-__all__ = ["AnimationFrame", "ClusterAnimation", "build_animation", "build_animations", "build_still"]
+__all__ = [
+    "AnimationEvent",
+    "AnimationFrame",
+    "ClusterAnimation",
+    "build_animation",
+    "build_animations",
+    "build_headline",
+    "build_still",
+]

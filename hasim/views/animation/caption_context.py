@@ -10,12 +10,14 @@ from hasim.cib import Cib
 from hasim.i18n import format_list, translate
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.views.cluster import ADDRESS, CLONE, FENCE
+from hasim.views.cluster import CLONE, FENCE
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
 MAX_NAMES: Final = 4
 """Longer lists of names are replaced by their count."""
+MAX_NAME_LENGTH: Final = 32
+"""Longer names and values are abbreviated."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,50 +32,35 @@ class CaptionContext:
     thresholds: Mapping[str, int | None] = field(default_factory=dict)
     gateways: frozenset[str] = frozenset()
     attributes: frozenset[str] = frozenset()
+    max_names: int = MAX_NAMES
 
     def is_background(self, resource: str) -> bool:
         """Return whether a resource is a clone or a fence device, which captions mostly omit."""
         return self.kinds.get(resource) in (FENCE, CLONE)
 
     def format_resources(self, resources: Iterable[str], lang: str) -> str:
-        """Format resources, as in "the address vip and httpd" or "12 resources"."""
-        unique = list(dict.fromkeys(resources))
-        if len(unique) > MAX_NAMES:
-            return translate("film.names.resources", lang, count=len(unique))
-        addresses = [name for name in unique if self.kinds.get(name) == ADDRESS]
-        return _join_names(
-            [translate("film.names.address", lang, id=name) if name in addresses else name for name in unique], lang
-        )
-
-    def format_host(self, host: str, lang: str) -> str:
-        """Format a host outside the cluster."""
-        return translate("film.names.gateway", lang, host=host) if host in self.gateways else host
+        """Format resources, as in "vip and httpd" or "12 resources"."""
+        return _format_names(resources, "resources", lang, self.max_names)
 
 
-def format_nodes(names: Iterable[str], lang: str) -> str:
+def format_nodes(names: Iterable[str], lang: str, max_names: int = MAX_NAMES) -> str:
     """Format nodes, as in "node1 and node2" or "14 nodes"."""
-    unique = list(dict.fromkeys(names))
-    return (
-        _join_names(unique, lang)
-        if len(unique) <= MAX_NAMES
-        else translate("film.names.nodes", lang, count=len(unique))
-    )
+    return _format_names(names, "nodes", lang, max_names)
 
 
-def format_distinct_nodes(names: Iterable[str], lang: str) -> str:
-    """Format the nodes of several resources, as in "different nodes: node1 and node2"."""
-    unique = list(dict.fromkeys(names))
-    text = format_nodes(unique, lang)
-    return translate("film.names.apart", lang, node=text) if 1 < len(unique) <= MAX_NAMES else text
+def abbreviate(text: str) -> str:
+    """Put a name or value on one line and limit its length."""
+    text = " ".join(text.split()).replace("|", "¦")  # "|" separates the remark of a clause.
+    return text if len(text) <= MAX_NAME_LENGTH else f"{text[: MAX_NAME_LENGTH - 1]}…"
 
 
-def _join_names(names: list[str], lang: str) -> str:
-    """Join a short list of names."""
-    return (
-        translate("film.names.pair", lang, one=names[0], other=names[1])
-        if len(names) == 2
-        else format_list(names, lang)
-    )
+def _format_names(names: Iterable[str], noun: str, lang: str, max_names: int) -> str:
+    unique = [abbreviate(name) for name in dict.fromkeys(names)]
+    if len(unique) > max_names:
+        return translate(f"film.names.{noun}", lang, count=len(unique))
+    if len(unique) == 2:
+        return translate("film.names.pair", lang, one=unique[0], other=unique[1])
+    return format_list(unique, lang)
 
 
 def build_caption_context(*sources: World | Cib) -> CaptionContext:

@@ -1,4 +1,4 @@
-"""Turn simulation events into captions for beginners.
+"""Turn simulation events into captions.
 
 Most events, such as transitions, probes and successful monitors, get no caption. A caption holds a message key
 and its values and is formatted last, so that similar captions can be merged.
@@ -16,7 +16,8 @@ from hasim.linux.drbd import SplitBrainRecord
 from hasim.linux.world import EventRecord
 from hasim.pacemaker import World, records
 from hasim.pacemaker.http_client import OK
-from hasim.views.animation.caption_context import CaptionContext, format_distinct_nodes, format_nodes
+from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
+from hasim.views.cluster import ClusterView
 
 Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
@@ -78,7 +79,8 @@ class Caption:
 
     The message ``film.<key>`` is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists
     nodes. `time` is in milliseconds. The caption belongs to the world after the first `event_count` events of
-    step number `step`, or to the end of that step if `event_count` is None.
+    step number `step`, or to the end of that step if `event_count` is None. With `is_spread`, each
+    resource is on only some of the nodes.
     """
 
     key: str
@@ -89,23 +91,25 @@ class Caption:
     time: int = 0
     step: int = 0
     event_count: int | None = None
+    is_spread: bool = False
 
-    @property
-    def names(self) -> set[str]:
-        """The names in the caption, which must not be capitalized."""
-        return {*self.resources, *self.nodes, *(value for value in self.values.values() if isinstance(value, str))}
-
-    def format(self, context: CaptionContext, lang: str) -> str:
-        """Format the caption as a clause, or return "" if it has no message."""
-        if not self.key:
-            return ""
+    def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
+        """Return the fields of the message. `count` selects its plural form."""
         values = {
-            name: format_nodes(value, lang) if isinstance(value, tuple) else value
+            name: format_nodes(value, lang, context.max_names) if isinstance(value, tuple) else abbreviate(str(value))
             for name, value in self.values.items()
         }
-        nodes = (format_distinct_nodes if self.key == "spread" else format_nodes)(self.nodes, lang)
-        fields = {"what": context.format_resources(self.resources, lang), "node": nodes, **values}
-        return translate(f"film.{self.key}", lang, **fields)
+        nodes = format_nodes(self.nodes, lang, context.max_names)
+        return {
+            "what": context.format_resources(self.resources, lang),
+            "node": translate("film.names.spread", lang) if self.is_spread else nodes,
+            "count": len(self.resources or self.nodes),
+            **values,
+        }
+
+    def format(self, context: CaptionContext, lang: str) -> str:
+        """Format the caption as a clause."""
+        return translate(f"film.{self.key}", lang, **self.format_fields(context, lang))
 
     def merge(self, other: Caption) -> Caption | None:
         """Merge with a later caption that says the same about other resources or nodes, or return None."""
@@ -120,15 +124,21 @@ class Caption:
 class EventCaptioner:
     """Converts a chronological stream of events to captions."""
 
-    def __init__(
-        self, before: World, context: CaptionContext, locations: Mapping[str, frozenset[str]], has_dc: bool
-    ) -> None:
-        """`locations` are the nodes on which each resource was last seen."""
+    def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
         self.context = context
         self.membership = MembershipTracker(before)
-        self.running = {name: set(nodes) for name, nodes in locations.items()}
-        self.last_nodes = {name: nodes for name, nodes in locations.items() if nodes}
-        self.has_dc = has_dc
+        self.running: dict[str, set[str]] = {}
+        for instance in view.instances:
+            self.running.setdefault(instance.resource.id, set()).add(instance.node.name)
+        self.last_nodes = {name: frozenset(nodes) for name, nodes in self.running.items()}
+        for instance in view.instances:
+            if instance.state == "dead":
+                self.running[instance.resource.id].discard(instance.node.name)
+        self.has_dc = any(node.dc for node in view.nodes)
+        # A resource that leaves one of these nodes fails over; otherwise it moves.
+        self.lost_nodes = {node.name for node in view.nodes if node.state in ("off", "booting", "unclean")}
+        self.faulty_nodes = {item.node.name for item in view.instances if item.state in ("dead", "failed", "blocked")}
+        self.faulty_nodes |= {node for node, _ in view.unreachable}
         self.last_kill: tuple[int, str, str] | None = None
         self.leaving: set[str] = set()
         self.fenced_nodes: set[str] = set()
@@ -167,6 +177,10 @@ class EventCaptioner:
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         if not key or (key == "left" and set(nodes) <= self.fenced_nodes):
             return None
+        if key in ("joined", "met"):
+            self.lost_nodes -= set(nodes)
+        elif key != "leaves":
+            self.lost_nodes.update(nodes or (node for partition in partitions for node in partition))
         if key == "split":
             return _caption_split(partitions)
         values: dict[str, Any] = {}
@@ -186,12 +200,15 @@ class EventCaptioner:
             return None
         self.last_kill = kill
         values = {"process": record.process}
+        self.faulty_nodes.add(record.node)
         return Caption("killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values)
 
     def on_fault(self, record: records.FaultRecord) -> None:
         """Track a power failure. `input_captions` captions the fault itself."""
         if record.fault in ("power-off", "broken"):
             self._mark_off(record.node)
+        elif record.fault in ("unreachable", "disk-lost"):
+            self.faulty_nodes.add(record.node)
 
     def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Caption:
         """Caption a node that resets itself."""
@@ -212,9 +229,8 @@ class EventCaptioner:
         count, name = record.value, record.resource
         if record.cause != "failure" or not 0 < count < INFINITY:
             return None
-        limit = self.context.thresholds.get(name)
-        values = {"count": count, "limit": limit} if limit else {"count": count}
-        return Caption("noticed" if limit else "noticed.any", RESULT, (name,), (record.node,), values)
+        self.faulty_nodes.add(record.node)
+        return caption_failure(name, record.node, count, self.context)
 
     def on_attribute(self, record: records.AttributeRecord) -> Caption | None:
         """Caption a changed node attribute if a rule refers to it."""
@@ -277,6 +293,7 @@ class EventCaptioner:
             self.stopping.discard((name, record.node))
             self.running.get(name, set()).discard(record.node)
         if record.failed:
+            self.faulty_nodes.add(record.node)
             if task not in REPORTED_OPERATIONS:
                 return None
             has_own_message = task in ("start", "stop")
@@ -297,11 +314,14 @@ class EventCaptioner:
             return "again"
         if not before or self.context.is_background(name):
             return "started"
-        return "too" if elsewhere else "over"
+        if elsewhere:
+            return "too"
+        return "moved" if before.isdisjoint(self.lost_nodes | self.faulty_nodes) else "over"
 
     def _mark_off(self, node: str) -> None:
         """Track that nothing runs on a node any more."""
         self.membership.remove(node)
+        self.lost_nodes.add(node)
         for nodes in self.running.values():
             nodes.discard(node)
 
@@ -311,11 +331,18 @@ class EventCaptioner:
 
     def on_double_mount(self, record: records.DoubleMountRecord) -> Caption:
         """Caption a file system that is mounted on two nodes."""
-        return Caption("mounted", RESULT, (), tuple(record.nodes), {"device": record.device})
+        return Caption("mounted", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
 
     def on_split_brain(self, record: SplitBrainRecord) -> Caption:
         """Caption replicated data that has diverged."""
         return Caption("torn", RESULT, (record.resource,), tuple(sorted(record.nodes)))
+
+
+def caption_failure(resource: str, node: str, failures: int, context: CaptionContext) -> Caption:
+    """Caption a failed monitor that raised the fail count to `failures`."""
+    limit = context.thresholds.get(resource)
+    key = "noticed.any" if not limit else "noticed" if failures < limit else "noticed.threshold"
+    return Caption(key, RESULT, (resource,), (node,), {"failures": failures, "limit": limit})
 
 
 def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:
@@ -323,12 +350,10 @@ def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:
     if len(partitions) > 2:
         return Caption("split.parts", STEP, values={"count": len(partitions)})
     first, second = partitions
-    if len(first) == len(second) == 1:
-        return Caption("split", STEP, nodes=(*first, *second))
-    return Caption("split.sides", STEP, values={"one": first, "other": second})
+    return Caption("split", STEP, values={"one": first, "other": second})
 
 
-START_KEYS: Final = ("started", "again", "over", "too", "live")
+START_KEYS: Final = ("started", "again", "over", "moved", "too", "live")
 SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
 """The keys of captions after which a node leaves the cluster cleanly."""
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")

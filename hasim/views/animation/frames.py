@@ -2,31 +2,24 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from itertools import pairwise
+from dataclasses import asdict, dataclass, replace
+from itertools import groupby, pairwise
 from typing import Any, Final
 
-from hasim.i18n import join_sentences, translate
+from hasim.i18n import translate
+from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
-from hasim.pacemaker.http_client import find_client_outages
-from hasim.pacemaker.records import AttributeRecord
+from hasim.pacemaker.records import ClientRecord
 from hasim.session.steps import Step, replay_snapshots
-from hasim.views.animation.caption_context import CaptionContext, build_caption_context, format_nodes
-from hasim.views.animation.captions import (
-    CAUSE,
-    HINT,
-    MINOR,
-    RESULT,
-    SHUTDOWN_KEYS,
-    START_KEYS,
-    STEP,
-    Caption,
-    EventCaptioner,
-)
+from hasim.views.animation.caption_context import CaptionContext
+from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.headline import compose_headline
+from hasim.views.animation.narrative import Narrative, build_narrative, locate_resources
+from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, measure_width, select_fitting
 from hasim.views.animation.serialize import serialize_view
-from hasim.views.animation.summary import EndpointViews, join_clauses, locate_resources, reconcile_start, summarize
-from hasim.views.cluster import ClusterView, InstanceView
+from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
 from hasim.views.cluster_builder import build_cluster_view
 
 MAX_KEYFRAMES: Final = 8
@@ -108,9 +101,7 @@ def _merge_starts(captions: list[Caption], starts: Sequence[Caption]) -> list[Ca
         names = dict.fromkeys(name for caption in starts for name in caption.resources)
         nodes = sorted({node for caption in starts for node in caption.nodes})
         replacements = [
-            replace(
-                starts[-1], key="spread" if len(nodes) > 1 else "started", resources=tuple(names), nodes=tuple(nodes)
-            )
+            replace(starts[-1], key="started", resources=tuple(names), nodes=tuple(nodes), is_spread=len(nodes) > 1)
         ]
     result: list[Caption] = []
     for caption in captions:
@@ -185,6 +176,25 @@ MAX_ANIMATION_MS: Final = 10_000
 
 
 @dataclass(frozen=True, slots=True)
+class AnimationEvent:
+    """An entry in the list of events of an `AnimationFrame`.
+
+    Attributes
+    ----------
+    time : int
+        Milliseconds since the start of the session.
+    clock : str
+        The same time, formatted for display.
+    text : str
+        One sentence.
+    """
+
+    time: int
+    clock: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
 class AnimationFrame:
     """One frame of a `ClusterAnimation`.
 
@@ -197,16 +207,20 @@ class AnimationFrame:
         How long the frame is shown, in milliseconds.
     stopped : tuple of InstanceView
         Instances that have stopped and are drawn grayed out.
+    events : tuple of AnimationEvent
+        What has happened since the previous frame, in chronological order.
     """
 
     view: ClusterView
     text: str = ""
     duration: int = 0
     stopped: tuple[InstanceView, ...] = ()
+    events: tuple[AnimationEvent, ...] = ()
 
     def to_json(self, lang: str) -> dict[str, Any]:
         """Serialize the frame for ``cluster_view.js``, with labels in `lang`."""
-        return {**serialize_view(self.view, lang, self.stopped), "text": self.text, "duration": self.duration}
+        caption = {"text": self.text, "duration": self.duration, "events": [asdict(event) for event in self.events]}
+        return serialize_view(self.view, lang, self.stopped) | caption
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,7 +232,7 @@ class ClusterAnimation:
     frames : tuple of AnimationFrame
         The last frame shows the state after the last step.
     summary : str
-        What happened, or "" if nothing notable did.
+        The headline: the cause and the result in at most two sentences, or "" if nothing notable happened.
     """
 
     frames: tuple[AnimationFrame, ...]
@@ -266,56 +280,18 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     >>> before = session.world
     >>> session.standby("node1")
     >>> build_animation(before, session.history, "en").frames[0].text
-    'node1 went on standby.'
+    'node1 was put in standby mode.'
     """
     if not steps:
         return build_still(before)
-    end = steps[-1].world
-    context = build_caption_context(before, end)
-    ends = EndpointViews(build_cluster_view(before), build_cluster_view(end))
-    captions = _collect_captions(before, steps, context, ends.first, lang)
-    outages = find_client_outages(record for step in steps for record in step.records)
-    summary = summarize(captions, ends, outages, context, lang)
-    keyframes = _limit_replay(select_keyframes(captions))
+    narrative = build_narrative(before, steps)
+    keyframes = _limit_replay(select_keyframes(narrative.captions))
     views = [build_cluster_view(world) for world in _replay_worlds(before, steps, keyframes)]
-    frames = list(_build_frames(_drop_unchanged(keyframes, views, ends), ends.first, context, lang))
+    frames = list(_build_frames(_drop_unchanged(keyframes, views, narrative), narrative, lang))
+    summary = compose_headline(narrative, lang).text
     if not frames:
-        return build_still(end, summary)
-    summary = summary or join_sentences((frame.text for frame in frames), lang)
-    return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary)
-
-
-def _collect_captions(
-    before: World, steps: Sequence[Step], context: CaptionContext, first: ClusterView, lang: str
-) -> list[Caption]:
-    """Return the captions of all inputs and events in chronological order."""
-    from hasim.views.animation.input_captions import caption_input  # slow, and not needed for the first view
-
-    has_dc = any(node.dc for node in first.nodes)
-    captioner, world = EventCaptioner(before, context, locate_resources(first, include_failed=True), has_dc), before
-    captions: list[Caption] = []
-    shutdowns: dict[str, Caption] = {}
-    for number, step in enumerate(steps):
-        causes = list(caption_input(world, step, context, number, lang))
-        captioner.leaving |= {node for caption in causes if caption.key in SHUTDOWN_KEYS for node in caption.nodes}
-        captions += causes
-        captions += captioner.caption_events(step.records, number)
-        for count, record in enumerate(step.records, 1):
-            if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
-                shutdowns.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, event_count=count))
-        world = step.world
-    rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
-    if rebooted:  # without the cluster software, or they would have rejoined
-        captions.append(Caption("up", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
-    return sorted((_move_to_shutdown(caption, shutdowns) for caption in captions), key=lambda caption: caption.time)
-
-
-def _move_to_shutdown(caption: Caption, shutdowns: Mapping[str, Caption]) -> Caption:
-    """Move the caption of a reboot or shutdown to the time when the node announced it."""
-    shutdown = shutdowns.get(caption.nodes[0]) if caption.key in ("machine.restarted", "machine.off") else None
-    if shutdown is None:
-        return caption
-    return replace(caption, time=shutdown.time, step=shutdown.step, event_count=shutdown.event_count)
+        return build_still(steps[-1].world, summary)
+    return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary or frames[-1].text)
 
 
 def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
@@ -348,15 +324,15 @@ def _replay_worlds(before: World, steps: Sequence[Step], keyframes: Sequence[Key
 
 
 def _drop_unchanged(
-    keyframes: Sequence[Keyframe], views: Sequence[ClusterView], ends: EndpointViews
+    keyframes: Sequence[Keyframe], views: Sequence[ClusterView], narrative: Narrative
 ) -> list[tuple[Keyframe, ClusterView]]:
     """Pair keyframes with their views, omitting those that show nothing new. The last view is the final one."""
     pairs: list[tuple[Keyframe, ClusterView]] = []
     for keyframe, new in zip(keyframes, views, strict=True):
-        old = pairs[-1][1] if pairs else ends.first
+        old = pairs[-1][1] if pairs else narrative.first
         if any(caption.key for caption in keyframe.captions) or _is_served(old) != _is_served(new):
             pairs.append((keyframe, new))
-    return [*pairs[:-1], (pairs[-1][0], ends.last)] if pairs else []
+    return [*pairs[:-1], (pairs[-1][0], narrative.last)] if pairs else []
 
 
 def _is_served(view: ClusterView) -> bool:
@@ -365,41 +341,102 @@ def _is_served(view: ClusterView) -> bool:
 
 
 def _build_frames(
-    keyframes: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView, context: CaptionContext, lang: str
+    keyframes: Sequence[tuple[Keyframe, ClusterView]], narrative: Narrative, lang: str
 ) -> Iterator[AnimationFrame]:
     """Build a frame for each keyframe. Its text also covers changes to the client and to quorum."""
-    old, previous_time = first, None
-    for keyframe, new in keyframes:
-        names = {name for caption in keyframe.captions for name in caption.names}
+    times = [keyframe.time for keyframe, _ in keyframes]
+    events: dict[int, list[Caption]] = {}
+    for caption in (*narrative.captions, *_caption_client_records(narrative)):
+        events.setdefault(min(bisect_left(times, caption.time), len(times) - 1), []).append(caption)
+    old = narrative.first
+    for index, (keyframe, new) in enumerate(keyframes):
         locations = locate_resources(new)
-        clauses = dict.fromkeys(
-            part.format(context, lang) for caption in keyframe.captions for part in reconcile_start(caption, locations)
+        captions = [part for caption in keyframe.captions if caption.key for part in _reconcile(caption, locations)]
+        joined = {node for caption in captions if caption.key in ("joined", "met") for node in caption.nodes}
+        changes = [replace(change, time=keyframe.time) for change in _caption_view_changes(old, new, joined)]
+        gap = keyframe.time - times[index - 1] if index else 0
+        listed = [*events.get(index, ()), *(change for change in changes if change.key == "quorum.lost")]
+        yield AnimationFrame(
+            new,
+            _format_frame_text([*captions, *changes], gap, narrative.context, lang),
+            events=tuple(_format_events(listed, narrative, lang)),
         )
-        joined = {node for caption in keyframe.captions if caption.key in ("joined", "met") for node in caption.nodes}
-        sentences = [join_clauses([clause], lang, names) for clause in clauses]
-        text = join_sentences([*sentences, *_describe_view_changes(old, new, joined, lang)], lang)
-        gap = keyframe.time - previous_time if previous_time is not None else 0
-        if gap >= MIN_REPORTED_GAP_MS:
-            text = translate("film.later", lang, seconds=round(gap / 1000), text=text)
-        yield AnimationFrame(new, text)
-        old, previous_time = new, keyframe.time
+        old = new
 
 
-def _describe_view_changes(old: ClusterView, new: ClusterView, joined: Collection[str], lang: str) -> Iterator[str]:
-    """Describe what `new` shows and `old` did not. Quorum is ignored for `joined` nodes, whose votes count later."""
+def _reconcile(caption: Caption, locations: Mapping[str, frozenset[str]]) -> Iterator[Caption]:
+    """Split and reword the caption of a start so that it agrees with the `locations` in its frame."""
+    if caption.key not in START_KEYS or caption.is_spread:
+        yield caption
+        return
+    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    for name in caption.resources:
+        running_on = locations.get(name, frozenset())
+        running = tuple(node for node in caption.nodes if node in running_on)
+        stopped = tuple(node for node in caption.nodes if node not in running_on)
+        is_sole = caption.key == "too" and running_on <= {*running}
+        for key, nodes in (("over" if is_sole else caption.key, running), ("briefly", stopped)):
+            if nodes:
+                groups.setdefault((key, nodes), []).append(name)
+    for (key, nodes), names in groups.items():
+        yield replace(caption, key=key, resources=tuple(names), nodes=nodes)
+
+
+def _format_frame_text(captions: Sequence[Caption], gap: int, context: CaptionContext, lang: str) -> str:
+    """Format the most important captions that fit. `gap` is the time since the previous frame."""
+
+    def format_text(selected: Sequence[Caption]) -> str:
+        text = format_sentences((caption for caption in captions if caption in selected), context, lang)
+        return (
+            translate("film.later", lang, seconds=round(gap / 1000), text=text) if gap >= MIN_REPORTED_GAP_MS else text
+        )
+
+    ranked = sorted(captions, key=lambda caption: -caption.priority)
+    return format_text(
+        select_fitting(ranked[:1], ranked, lambda selected: measure_width(format_text(selected)) <= MAX_WIDTH)
+    )
+
+
+def _caption_view_changes(old: ClusterView, new: ClusterView, joined: Collection[str]) -> Iterator[Caption]:
+    """Caption what `new` shows and `old` did not. Quorum is ignored for `joined` nodes, whose votes count later."""
     dead = [
         {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
     ]
-    members = {node.name for node in new.nodes if node.display_state in ("online", "standby", "maintenance")}
+    members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in dead[1] - dead[0]):
-        yield translate("film.unnoticed", lang)
-    inquorate, lost = ([node.name for node in view.nodes if node.quorate is False] for view in (old, new))
-    if lost := [name for name in lost if name not in inquorate and name not in joined]:
-        yield translate("film.quorum.lost", lang, node=format_nodes(lost, lang))
-    if _is_served(old) and new.client is not None and not new.client.served:
-        yield translate(f"film.visitors.{new.client.result}", lang)
-    elif _is_served(new) and not _is_served(old) and new.client is not None:
-        yield translate("film.visitors.back", lang)
+        yield Caption("unnoticed", HINT)
+    quorate = {node.name for node in old.nodes if node.quorate} - set(joined)
+    if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
+        yield Caption("quorum.lost", RESULT, nodes=lost)
+    if new.client is not None and _is_served(old) != _is_served(new):
+        yield Caption(f"visitors.{new.client.result}", HINT)
+
+
+def _caption_client_records(narrative: Narrative) -> Iterator[Caption]:
+    """Caption each change in the response that the client gets."""
+    seen = narrative.first.client.result if narrative.first.client else ""  # The last request may be older.
+    for record in (record for step in narrative.steps for record in step.records):
+        if isinstance(record, ClientRecord) and record.seen != seen:
+            seen = record.seen
+            yield Caption(f"visitors.{record.seen}", HINT, time=record.time)
+
+
+def _format_events(captions: Sequence[Caption], narrative: Narrative, lang: str) -> Iterator[AnimationEvent]:
+    """Format captions in chronological order. Within a run of one kind, similar ones share the time of the last."""
+    world = narrative.steps[-1].world
+    ordered = sorted((caption for caption in captions if caption.key), key=lambda caption: caption.time)
+    for _, run in groupby(ordered, key=lambda caption: caption.key in START_KEYS or caption.key):
+        merged: list[Caption] = []
+        for caption in run:
+            recent = (other for other in merged if caption.time - other.time < LONG_GAP_MS)
+            similar = next((other for other in recent if other.merge(caption)), None)
+            merged = [
+                *(other for other in merged if other is not similar),
+                (similar and similar.merge(caption)) or caption,
+            ]
+        for caption in merged:
+            now = to_local_time(world.now - (world.time - caption.time) / 1000, world.timezone)
+            yield AnimationEvent(caption.time, f"{now:%H:%M:%S}", format_sentence([caption], narrative.context, lang))
 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:

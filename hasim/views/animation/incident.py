@@ -16,10 +16,10 @@ from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.pe_inputs import RecordedIncident, RecordedTransition
 from hasim.pacemaker.cluster_status import read_cib_status
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
-from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption
+from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption, caption_failure
 from hasim.views.animation.frames import AnimationFrame, estimate_reading_time
 from hasim.views.animation.input_captions import caption_config_changes
-from hasim.views.animation.summary import join_clauses
+from hasim.views.animation.sentences import format_sentences
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
@@ -103,8 +103,7 @@ def _describe_changes(before: RecordedTransition, after: RecordedTransition, lan
         *_caption_failures(old, new, context),
         *_caption_attributes(before, after, context),
     ]
-    names = {name for caption in captions for name in caption.names}
-    return join_clauses(dict.fromkeys(caption.format(context, lang) for caption in captions), lang, names)
+    return format_sentences(captions, context, lang)
 
 
 def _caption_membership(old: ClusterView, new: ClusterView, observer: str) -> Iterator[Caption]:
@@ -127,14 +126,12 @@ def _caption_failures(old: ClusterView, new: ClusterView, context: CaptionContex
         earlier: Mapping[str, int] = counts.get(resource.id, {})
         for node in dict.fromkeys((*earlier, *resource.fail_counts)):
             old_count, count = earlier.get(node, 0), resource.fail_counts.get(node, 0)
-            limit = context.thresholds.get(resource.id)
             if count >= INFINITY > old_count:
                 yield Caption(
                     "failed.stop" if node in resource.blocked else "failed.start", RESULT, (resource.id,), (node,)
                 )
             elif count > old_count:
-                values = {"count": count, "limit": limit} if limit else {"count": count}
-                yield Caption("noticed" if limit else "noticed.any", RESULT, (resource.id,), (node,), values)
+                yield caption_failure(resource.id, node, count, context)
             elif old_count and not count:
                 yield Caption("cleaned.on", CAUSE, (resource.id,), (node,))
 

@@ -32,15 +32,12 @@ SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
 TRUE_VALUES: Final = frozenset({"true", "on", "yes", "y", "1"})
 
 
-def caption_input(before: World, step: Step, context: CaptionContext, step_index: int, lang: str) -> Iterator[Caption]:
+def caption_input(before: World, step: Step, context: CaptionContext, step_index: int) -> Iterator[Caption]:
     """Caption the effects of one step's input."""
     make = partial(Caption, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
-        where = action.where
-        values = {"host": context.format_host(str(where["host"]), lang)} if "host" in where else {}
-        names = where.get("between") or ([where["node"]] if "node" in where else [])
-        yield make(f"fault.{action.kind}", nodes=tuple(names), values=values)
+        yield _caption_fault(before, action, context, make)
     yield from _caption_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
@@ -60,6 +57,19 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
         yield from caption_config_changes(old_cib, new_cib, make)
 
 
+def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Caption]) -> Caption:
+    """Caption a fault or its repair."""
+    where, key, values = fault.where, f"fault.{fault.kind}", {}
+    if "host" in where:
+        values["host"] = where["host"]
+        key += ".gateway" if where["host"] in context.gateways else ""
+    elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
+        values["link"] = where.get("link") or 0
+        key += ".link"
+    nodes = where.get("between") or ([where["node"]] if "node" in where else [])
+    return make(key, nodes=tuple(nodes), values=values)
+
+
 def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]) -> list[Caption]:
     """Caption the differences between two configurations. `make` constructs the captions."""
     names = {item.id: item.get("uname") or item.id for item in after.nodes.children}
@@ -73,6 +83,8 @@ def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]
 
 def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     """Return whether a fault changed anything. Plugging in a connected cable does not."""
+    if fault.kind in ("disk-lost", "disk-found"):
+        return before.storage != after.storage
     if fault.kind not in ("power-off", "power-on", "broken"):
         return before.network != after.network
     if fault.kind == "broken":

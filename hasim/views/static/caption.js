@@ -1,7 +1,10 @@
 // The caption of the cluster view: the headline of a step, and a disclosure with its events that overlays the diagram.
-// This file is prepended to cluster_view.js, which defines `createElement` and `createButton`.
+// This file is prepended to cluster_view.js, which defines `createElement`.
+
+const createButton = (className, text, onclick) => Object.assign(createElement("button", className, text), { type: "button", onclick });
 
 /** Create the caption. `onSelect` receives the index of the frame whose events were clicked. */
+// biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
 function createCaption({ onSelect, onReplay, onDownload }) {
   const element = createElement("div", "hs-caption"), headline = createElement("div", "hs-headline");
   const clock = createElement("time", "hs-clock"), disclosure = createElement("details", "hs-events");

@@ -2,10 +2,6 @@
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-function createButton(className, text, onclick) {
-  return Object.assign(createElement("button", className, text), { type: "button", onclick });
-}
-
 function render({ model, el }) {
   const root = createElement("section", "hasim-board hasim-cluster-view");
   root.dataset.hasimBoard = model.get("board");

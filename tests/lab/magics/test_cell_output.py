@@ -26,12 +26,12 @@ CELLS = {
     "without a Board": "%%on node1\ncrm node standby node1",
 }
 LEAVING = {
-    "one command": "failure 1 of 3",
-    "several clicks": "died (2 times)",
+    "one command": "fail count 1 of 3",
+    "several clicks": "migration threshold of 3",
     "the session alone": "node2 lost power",
-    "shown again": "node1 went on standby",
-    "who goes on without an answer": "Power came back to node2",
-    "own plot": "died",
+    "shown again": "node1 was put in standby mode",
+    "who goes on without an answer": "node2 was powered on",
+    "own plot": "httpd failed",
     "without a Board": "スタンバイ",
 }
 """The cells that display a result, and part of its caption."""

@@ -110,7 +110,7 @@ def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
     assert "これが" in board.view._note.value
     board.controller.lecture.advance()
     board.controller.lecture.advance()
-    assert "died" in board.view.cluster_widget.view_data["summary"]
+    assert "httpd failed" in board.view.cluster_widget.view_data["summary"]
     assert "落ち" in board.view.cluster_widget.view_data["translation"]
 
 

@@ -23,7 +23,7 @@ def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
     assert not shown["skip_animation"]
     assert not shown["incomplete"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
-    assert "on node1 died" in shown["summary"]
+    assert "httpd failed on node1" in shown["summary"]
     board.undo()
     assert board.view.cluster_widget.view_data["skip_animation"]
     assert len(board.view.cluster_widget.view_data["frames"]) == 1
@@ -112,7 +112,7 @@ status = get_plot_status("en")
 with capture_output() as captured:
     shell.run_cell("board.kill('httpd', 'node1')")
 (output,) = captured.outputs
-assert "died" in output.data["text/html"] and status in output.data["text/html"]
+assert "httpd failed" in output.data["text/html"] and status in output.data["text/html"]
 assert request_plot(board)["status"] == status
 for name in PANELS:
     board.view.panels.open(name).refresh()

@@ -1,4 +1,4 @@
-"""The locations in a summary are true at the end, and those in a caption are true in its frame."""
+"""The locations in a caption are true in its frame. `animate` checks those in the headline."""
 
 from __future__ import annotations
 
@@ -13,17 +13,11 @@ from hasim.i18n import get_template
 from hasim.pacemaker.cluster_status import find_running
 from hasim.session import Session
 from hasim.views.animation import ClusterAnimation
-from hasim.views.animation.caption_context import build_caption_context
-from hasim.views.cluster import CLONE, FENCE, ClusterView
+from hasim.views.cluster import ClusterView
 from tests.support.input_strategies import Data, start_session
 from tests.views.animation.helpers import animate, run_and_settle
 
-LOCATION_KEYS: Final = (
-    *("again.failure", "over.failure", "gone.failure", "started", "again", "over", "single", "double", "brain"),
-    *("gone", "waits", "unnoticed"),
-)
-"""The suffixes of the message keys about locations. The last three mean that a resource runs nowhere."""
-BACKGROUND_KINDS: Final = (CLONE, FENCE)
+LOCATION_KEYS: Final = ("too", "started", "again", "over", "moved")
 LATER: Final = re.compile(r"^\d+ s later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
 
@@ -33,24 +27,21 @@ def _pattern(template: str) -> re.Pattern[str]:
     return re.compile("".join(f"(?P<{p}>.+)" if n % 2 else re.escape(p) for n, p in enumerate(parts)), re.IGNORECASE)
 
 
-PATTERNS: Final = {key: _pattern(get_template(f"film.{key}", "en")) for key in ("too", "live", "briefly")} | {
-    key: _pattern(get_template(f"film.result.{key}", "en")) for key in LOCATION_KEYS
-}
+PATTERNS: Final = {key: _pattern(get_template(f"film.{key}", "en")) for key in LOCATION_KEYS}
 
 
 def _split_names(words: str) -> set[str]:
-    return set(re.split(r", | and ", re.sub("the address ", "", words, flags=re.IGNORECASE)))
+    return set(re.split(r", | and ", words))
 
 
 def parse_claims(text: str) -> Iterator[tuple[str, str, set[str]]]:
     """Yield the resource, message key and nodes of each statement in an English text."""
-    for clause in re.split(r"; |\. |\.$", LATER.sub("", text)):
+    for clause in re.split(r"\. |\.$", LATER.sub("", text)):
         matches = ((key, match) for key, pattern in PATTERNS.items() if (match := pattern.fullmatch(clause)))
         key, match = next(matches, ("", None))
-        if match is not None and not clause.startswith("The cluster software") and "different nodes" not in clause:
-            nodes = match.groupdict().get("node") if key not in ("waits", "unnoticed") else None
+        if match is not None and not re.search(r" (was|were) |\d resources|(\d|multiple) nodes", clause):
             for name in _split_names(match["what"]):
-                yield name, key, _split_names(nodes) if nodes else set()
+                yield name, key, _split_names(match["node"])
 
 
 def _locate_resources(view: ClusterView) -> dict[str, set[str]]:
@@ -61,22 +52,13 @@ def _locate_resources(view: ClusterView) -> dict[str, set[str]]:
     return locations
 
 
-def check_claims(animation: ClusterAnimation, session: Session) -> None:
-    """Compare the locations in the texts with the frames and with the final state."""
-    kinds = build_caption_context(session.world).kinds
-    truth = {name: set(nodes) for name, nodes in find_running(session.world).items()}
-    claimed = {name: (key, nodes) for name, key, nodes in parse_claims(animation.summary)}
-    for name, (key, nodes) in claimed.items():
-        actual = truth.get(name, set())
-        is_partial = kinds.get(name) in BACKGROUND_KINDS or key == "too"  # these captions name only some of the nodes
-        assert nodes.isdisjoint(actual) if key == "briefly" else nodes <= actual if is_partial else nodes == actual, (
-            animation.summary
-        )
+def check_claims(animation: ClusterAnimation) -> None:
+    """Compare the locations in the texts with the frames."""
     for frame in animation.frames:
         locations = _locate_resources(frame.view)
         for name, key, nodes in parse_claims(frame.text):
             actual = locations.get(name, set())
-            assert key == "briefly" or nodes <= actual, frame.text
+            assert nodes <= actual, frame.text
             assert key != "too" or len(actual) > 1, frame.text
 
 
@@ -94,13 +76,11 @@ def test_summary_is_true_after_every_fault(name: str) -> None:
         session = origin.fork("")
         done = build_inputs(session.world, event)
         if done:
-            check_claims(animate(session, *done, {"settle": True}), session)
+            check_claims(animate(session, *done, {"settle": True}))
             if event.kind in kinds:
                 continue
             kinds.add(event.kind)
-            check_claims(
-                animate(session, *(data for node in session.nodes for data in run_and_settle(STOP, node))), session
-            )
+            check_claims(animate(session, *(data for node in session.nodes for data in run_and_settle(STOP, node))))
 
 
 def _create_three_nodes() -> Session:
@@ -117,14 +97,14 @@ location db-on-3 db 100: node3
 def test_moved_then_stopped_is_reported_as_stopped() -> None:
     session = Session("tutorial")
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
-    assert animation.summary.endswith("the address vip and httpd came to a stop.")
+    assert animation.summary.endswith("vip and httpd are stopped.")
 
 
 def test_single_instance_is_not_reported_as_duplicate() -> None:
     session = _create_three_nodes()
     animation = animate(session, {"fault": "unplug", "node": "node3"}, {"settle": True})
-    assert animation.frames[-1].text.startswith("db crossed over to node1.")
-    assert not [frame for frame in animation.frames if "as well" in frame.text]
+    assert animation.frames[-1].text.startswith("db failed over to node1.")
+    assert not [frame for frame in animation.frames if "also started" in frame.text]
 
 
 def test_resource_is_shown_without_cluster_software() -> None:
@@ -132,7 +112,7 @@ def test_resource_is_shown_without_cluster_software() -> None:
     animate(session, *run_and_settle("crm configure property maintenance-mode=true"))
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
     assert _locate_resources(animation.frames[-1].view)["httpd"] == {"node1"}
-    assert animation.summary == "The cluster software stopped on node1 and node2."
+    assert animation.summary == "Cluster services were stopped on node1 and node2."
 
 
 def test_restarted_daemon_is_not_reported_as_stopped() -> None:
@@ -144,4 +124,4 @@ def test_restarted_daemon_is_not_reported_as_stopped() -> None:
 def test_starts_on_different_nodes_are_distinguished() -> None:
     session = start_session("rich 2.1")
     animation = animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)"))
-    assert "started on different nodes: " in " ".join(frame.text for frame in animation.frames)
+    assert "started on multiple nodes" in " ".join(frame.text for frame in animation.frames)

@@ -28,7 +28,7 @@ def list_states(animation: ClusterAnimation, node: str) -> list[str]:
 
 @pytest.mark.parametrize(
     ("lang", "off", "up"),
-    [("en", "encing switched node2 off", "node2 started again"), ("ja", "node2 の電源が切られ", "node2 が再び起動し")],
+    [("en", "node2 was fenced", "node2 rebooted"), ("ja", "node2 がフェンシングされ", "node2 が再起動し")],
 )
 def test_isolated_fenced_node_is_off_then_up(lang: str, off: str, up: str) -> None:
     session = create_session()
@@ -45,7 +45,7 @@ def test_fenced_node_rejoins() -> None:
     animation = animate(session, *run_and_settle("crm -F node fence node2"))
     assert list_states(animation, "node2")[-2:] == ["booting", "online"]
     assert [frame.text.partition("later: ")[2] for frame in animation.frames[-2:]] == [
-        "Fencing switched node2 off.",
+        "node2 was fenced.",
         "node2 joined the cluster.",
     ]
 
@@ -56,11 +56,11 @@ def test_fenced_node_is_up_without_cluster_software() -> None:
     animation = animate(session, *CUT)
     check_invariants(animation, session, "en")
     assert list_states(animation, "node2")[-2:] == ["booting", "stopped"]
-    assert "node2 started again." in animation.frames[-1].text
+    assert "node2 rebooted." in animation.frames[-1].text
 
 
 def test_no_restart_is_reported_while_node_is_off() -> None:
     session = create_session()
     animation = animate(session, CUT[0], {"wait": 6})
     assert list_states(animation, "node2")[-1] == "booting"
-    assert "started again" not in animation.summary
+    assert "rebooted" not in animation.summary

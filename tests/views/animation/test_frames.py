@@ -29,8 +29,7 @@ def test_summary_of_kill() -> None:
     animation = animate(session, *run_and_settle(KILL))
     check_invariants(animation, session, "en")
     assert re.fullmatch(
-        r"httpd on node1 died; its monitor noticed after \d+ s; "
-        r"httpd started again on node1, failure 1 of 3; visitors were refused for \d+ s\.",
+        r"httpd failed on node1 \(fail count 1 of 3\)\. httpd restarted on node1 \(\d+ s of downtime\)\.",
         animation.summary,
     )
     assert [frame.to_json("en")["client"]["served"] for frame in animation.frames] == [False, False, True]
@@ -41,12 +40,12 @@ def test_third_kill_explains_failover() -> None:
     for _ in range(2):
         animate(session, *run_and_settle(KILL))
     animation = animate(session, *run_and_settle(KILL))
-    assert (
-        "the limit of 3 failures was reached, so the address vip and httpd crossed over to node2" in animation.summary
+    assert animation.summary.startswith(
+        "httpd failed on node1, reaching the migration threshold of 3. vip and httpd failed over to node2 ("
     )
     assert [frame.text.partition(":")[0] for frame in animation.frames][-2:] == [
-        "The address vip crossed over to node2.",
-        "httpd crossed over to node2. Visitors are served again.",
+        "vip failed over to node2.",
+        "httpd failed over to node2. The site is available.",
     ]
 
 
@@ -54,8 +53,7 @@ def test_summary_of_kill_in_japanese() -> None:
     session = Session("tutorial")
     animation = animate(session, *run_and_settle(KILL), lang="ja")
     assert re.fullmatch(
-        r"node1 の httpd が落ち、\d+ 秒後に監視が検知し、httpd が node1 で再び起動しました"
-        r"（故障は上限 3 回のうち 1 回目）。利用者は \d+ 秒間、接続を拒否されました。",
+        r"httpd が node1 で故障しました（故障回数 1/3）。httpd が node1 で再起動しました（サービス停止 \d+ 秒）。",
         animation.summary,
     )
     assert not [words for frame in animation.frames for words in find_english(frame.text)]
@@ -82,7 +80,7 @@ def test_split_names_partitions() -> None:
     session = start_session("four 2.1")
     animation = animate(session, {"fault": "unplug", "node": "node4"}, {"settle": True})
     text = " ".join(frame.text for frame in animation.frames)
-    assert "The cluster split: node1, node2 and node3 on one side, node4 on the other." in text
+    assert "A network partition separated node1, node2 and node3 from node4." in text
 
 
 def test_read_only_command_gives_single_frame() -> None:
@@ -96,23 +94,26 @@ def test_read_only_command_gives_single_frame() -> None:
     [
         (
             run_and_settle("crm node standby node1"),
-            "node1 went on standby; the address vip and httpd crossed over to node2",
+            "node1 was put in standby mode. vip and httpd moved to node2",
         ),
-        (run_and_settle("crm resource move web node2"), "web got the order to move to node2"),
-        (run_and_settle("crm configure property maintenance-mode=true"), "Maintenance mode began"),
-        (run_and_settle("crm configure primitive extra Dummy"), "The configuration gained extra; extra started on"),
-        (run_and_settle("crm resource stop httpd"), "httpd got the order to stop; httpd came to a stop"),
-        (run_and_settle("systemctl stop pacemaker"), "The cluster software stopped on node1"),
-        (run_and_settle("reboot"), "node1 went into a restart"),
+        (run_and_settle("crm resource move web node2"), "A move of web to node2 was requested"),
+        (run_and_settle("crm configure property maintenance-mode=true"), "Maintenance mode was enabled"),
+        (run_and_settle("crm configure primitive extra Dummy"), "extra was created. extra started on"),
+        (run_and_settle("crm resource stop httpd"), "httpd was disabled. httpd is stopped"),
+        (run_and_settle("systemctl stop pacemaker"), "Cluster services were stopped on node1"),
+        (run_and_settle("reboot"), "node1 was rebooted"),
         (
             run_and_settle("kill -9 $(pidof pacemaker-controld)"),
-            "pacemaker-controld, part of the cluster software, died",
+            "pacemaker-controld terminated on node1",
         ),
         (
             ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True}),
-            "broke. Split brain: node1 and node2 each run the address vip and httpd. Visitors reach one or the other",
+            "from node2. vip and httpd are running on node1 and node2 at once (split brain).",
         ),
-        (({"fault": "power-off", "node": "node1"}, {"settle": True}), "node1 lost power; node2 noticed after 2 s"),
+        (
+            ({"fault": "power-off", "node": "node1"}, {"settle": True}),
+            "node1 lost power. vip and httpd failed over to node2",
+        ),
         (({"fault": "host-down", "host": "192.168.0.1"},), "The gateway 192.168.0.1 went down"),
     ],
 )
@@ -127,17 +128,17 @@ def test_removed_target_role_of_group_member_is_not_reported() -> None:
     session = Session("tutorial")
     animate(session, *run_and_settle("crm resource stop httpd"), *run_and_settle("crm resource start httpd"))
     animation = animate(session, *run_and_settle("crm -F resource stop web"))
-    assert animation.summary.startswith("web got the order to stop")
-    assert "order to run" not in animation.summary
+    assert animation.summary.startswith("web was disabled")
+    assert "enabled" not in animation.summary
 
 
 def test_client_is_checked_in_each_frame() -> None:
-    """If the summary reports refused requests, at least one frame shows them."""
+    """If the summary reports downtime, at least one frame shows it."""
     session = Session("tutorial")
     for number in range(6):
         session.wait(number * 1.7)
         animation = animate(
             session, *run_and_settle("kill -9 $(cat /etc/httpd/run/httpd.pid)", "node1" if number < 3 else "node2")
         )
-        if "refused" in animation.summary:
+        if "downtime" in animation.summary:
             assert not all(frame.to_json("en")["client"]["served"] for frame in animation.frames)

@@ -27,18 +27,18 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     [
         ([], ""),
         (KILLS[:3], ""),
-        (KILLS, "Visitors are refused. No machine runs httpd: failed on node1 and node2."),
+        (KILLS, "Visitors are refused. No node is running httpd: failed on node1 and node2."),
         (
             [("node1", "crm resource ban web node2"), *KILLS[:3]],
-            "Visitors are refused. No machine runs httpd: failed on node1 and forbidden on node2.",
+            "Visitors are refused. No node is running httpd: failed on node1 and banned from node2.",
         ),
         (
             [("node1", "crm node standby node1"), ("node1", "crm node standby node2")],
-            "Visitors get no answer. No machine runs the address vip and httpd: node1 and node2 on standby.",
+            "Visitors get no response. No node is running vip and httpd: node1 and node2 in standby.",
         ),
         (
             [("node1", "crm resource stop web")],
-            "Visitors get no answer. No machine runs the address vip and httpd. Click a name to ask why.",
+            "Visitors get no response. No node is running vip and httpd. Click a resource to ask why.",
         ),
     ],
 )
@@ -52,4 +52,7 @@ def test_outage_description(lines: list[tuple[str, str]], expected: str) -> None
 
 def test_undetected_failure() -> None:
     session = run_commands(KILLS[0], settle=False)
-    assert describe_outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."
+    assert (
+        describe_outage(build_cluster_view(session.world), "en")
+        == "Visitors are refused. The failure has not been detected yet."
+    )

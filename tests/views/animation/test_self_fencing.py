@@ -8,7 +8,10 @@ from tests.support.sbd import cluster
 from tests.views.animation.helpers import animate, check_invariants, run_and_settle
 
 
-@pytest.mark.parametrize(("lang", "words"), [("en", "node3 lost quorum"), ("ja", "node3 がクォーラムを失い")])
+@pytest.mark.parametrize(
+    ("lang", "words"),
+    [("en", "reset by the watchdog after losing quorum"), ("ja", "クォーラムを失って watchdog でリセットされ")],
+)
 def test_reset_after_lost_quorum(lang: str, words: str) -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
     animation = animate(session, {"fault": "unplug", "node": "node3"}, {"settle": True}, lang=lang)
@@ -19,4 +22,4 @@ def test_reset_after_lost_quorum(lang: str, words: str) -> None:
 def test_reset_after_sbd_message() -> None:
     session = cluster(2, "/dev/sde", properties="stonith-enabled=false")
     animation = animate(session, *run_and_settle("sbd -d /dev/sde message node2 reset"))
-    assert "obeyed the message on the SBD disk" in animation.summary
+    assert "node2 self-fenced on an SBD message" in animation.summary

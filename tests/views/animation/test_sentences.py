@@ -1,35 +1,44 @@
-"""Joining clauses into English and Japanese sentences."""
+"""Joining captions into English and Japanese sentences."""
 
-from hasim.views.animation.summary import join_clauses
+import pytest
 
+from hasim.views.animation.caption_context import CaptionContext
+from hasim.views.animation.captions import RESULT, Caption
+from hasim.views.animation.sentences import format_sentence, measure_width
 
-def test_english_clauses_form_one_sentence() -> None:
-    assert join_clauses(["the address moved", "", "it works", "it works"], "en") == "The address moved; it works."
-
-
-def test_names_are_not_capitalized() -> None:
-    assert join_clauses(["httpd died"], "en", {"httpd"}) == "httpd died."
-
-
-def test_japanese_ending_follows_last_clause() -> None:
-    assert join_clauses(["httpd が落ち", "監視が検知し"], "ja") == "httpd が落ち、監視が検知しました。"
+OFF, FENCED = (Caption(key, RESULT, nodes=("node1",)) for key in ("fault.power-off", "fenced"))
+GATEWAY = Caption("fault.host-down.gateway", RESULT, values={"host": "gw"})
+FAILURE = Caption("failure", RESULT, ("db",), ("node1",), {"failures": 1, "limit": 3})
+MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(100)))
 
 
-def test_remark_follows_ending() -> None:
-    assert join_clauses(["再び起動し|（1 回目）"], "ja") == "再び起動しました（1 回目）。"
-    assert join_clauses(["再び起動し|（1 回目）", "戻り"], "ja") == "再び起動し（1 回目）、戻りました。"
+@pytest.mark.parametrize(
+    ("captions", "english", "japanese"),
+    [
+        ([], "", ""),
+        ([OFF, FENCED], "node1 lost power and was fenced.", "node1 が電源断になり、フェンシングされました。"),
+        (
+            [GATEWAY, OFF, FENCED],
+            "The gateway gw went down, and node1 lost power and was fenced.",
+            "ゲートウェイ gw が停止し、node1 が電源断になり、フェンシングされました。",
+        ),
+        ([FAILURE], "db failed on node1 (fail count 1 of 3).", "db が node1 で故障しました（故障回数 1/3）。"),
+        (
+            [FAILURE, FENCED],
+            "db failed on node1 (fail count 1 of 3), and node1 was fenced.",
+            "db が node1 で故障し（故障回数 1/3）、node1 がフェンシングされました。",
+        ),
+        ([MANY], "100 resources were disabled.", "100 個のリソースの停止が指示されました。"),
+    ],
+)
+def test_sentence(captions: list[Caption], english: str, japanese: str) -> None:
+    assert [format_sentence(captions, CaptionContext(), lang) for lang in ("en", "ja")] == [english, japanese]
 
 
-def test_complete_clause_ends_previous_sentence() -> None:
-    assert (
-        join_clauses(["移動が指示され", "何も動きませんでした。"], "ja")
-        == "移動が指示されました。何も動きませんでした。"
-    )
+def test_long_value_is_abbreviated() -> None:
+    caption = Caption("set", RESULT, values={"name": "note", "value": "a|b\n" * 100})
+    assert format_sentence([caption], CaptionContext(), "en") == f"note was set to {'a¦b ' * 7}a¦b…."
 
 
-def test_no_space_between_japanese_characters() -> None:
-    assert join_clauses(["設定に アドレス vip が加わり"], "ja") == "設定にアドレス vip が加わりました。"
-
-
-def test_empty_clause() -> None:
-    assert [join_clauses([""], lang) for lang in ("en", "ja")] == ["", ""]
+def test_full_width_characters_count_twice() -> None:
+    assert measure_width("db が") == 5

@@ -1,0 +1,224 @@
+"""Describe the state after some steps where it differs from the state before them.
+
+Every statement is read from the final state. Events only choose between words, such as "moved" and "failed over".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from hasim.i18n import translate
+from hasim.pacemaker import World, events
+from hasim.pacemaker.cluster_status import read_statuses
+from hasim.pacemaker.http_client import INTERVAL, OK, find_client_outages
+from hasim.pacemaker.records import ClientRecord
+from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.narrative import Narrative
+from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
+
+PROBLEM_KEYS: Final = ("result.brain", "result.double", "result.blocked", "result.waits", "result.unnoticed")
+"""The results that need attention, which take precedence over moves."""
+DAMAGE_KEYS: Final = ("mounted", "torn")
+DAMAGE: Final = CAUSE + 1
+"""The priority of damaged data, which is the main result wherever it occurs."""
+PROMOTED_ROLES: Final = ("Promoted", "Master")
+ResourceStatus = tuple[str, tuple[str, ...]]
+"""A message key, "running" or "pending", and the nodes to which it applies."""
+
+
+def list_results(narrative: Narrative) -> list[Caption]:
+    """Return the results in the order in which they came about. Lasting states have the time of the end."""
+    results = [*_list_promotions(narrative), *_list_resource_results(narrative), *_list_node_results(narrative)]
+    damage = {(caption.key, caption.nodes): caption for caption in narrative.captions if caption.key in DAMAGE_KEYS}
+    results += [replace(caption, priority=DAMAGE) for caption in damage.values()]
+    # Clones and fence devices are mentioned only if nothing else has changed.
+    results = [caption for caption in results if caption.priority > MINOR] or results
+    link_faults = [caption.key for caption in narrative.captions if caption.key.endswith(".link")]
+    if not results and not narrative.last.cut and link_faults[-1:] in (["fault.cut.link"], ["fault.unplug.link"]):
+        return [Caption("result.redundant", HINT, time=narrative.last.time)]
+    if not results and _has_placement_stayed(narrative):
+        return [Caption("result.stays", HINT, time=narrative.last.time)]
+    return sorted(results, key=lambda caption: caption.time)
+
+
+def merge_results(results: Sequence[Caption], *, across_nodes: bool) -> list[Caption]:
+    """Merge the results that say the same about the same nodes, or about any nodes."""
+    groups: dict[object, list[Caption]] = {}
+    for result in results:
+        any_nodes = across_nodes and result.key not in DAMAGE_KEYS
+        groups.setdefault((result.key, any_nodes or result.nodes), []).append(result)
+    merged = []
+    for group in groups.values():
+        is_spread = any(result.nodes != group[0].nodes for result in group)
+        merged.append(
+            replace(
+                group[-1],
+                key="result.single.spread" if is_spread and group[0].key == "result.single" else group[0].key,
+                resources=tuple(dict.fromkeys(name for result in group for name in result.resources)),
+                nodes=tuple(dict.fromkeys(node for result in group for node in result.nodes)),
+                is_spread=is_spread,
+            )
+        )
+    return sorted(merged, key=lambda caption: caption.time)
+
+
+def _find_unclean_nodes(world: World) -> set[str]:
+    return {
+        name for status in read_statuses(world).values() for name, state in status.nodes.items() if state == "unclean"
+    }
+
+
+def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[str]) -> ResourceStatus:
+    states = resource.classify_instances()
+    active = tuple(node for node, state in states.items() if node in resource.running or state == "running")
+    dead = tuple(node for node, state in states.items() if state == "dead")
+    if not ROLE_OPERATIONS.isdisjoint(resource.pending.values()):
+        return "pending", active
+    if resource.cloned:
+        return "running", active
+    if len(active) > 1:
+        partitions = {node.partition for node in view.nodes if node.name in active}
+        return "result.brain" if len(partitions - {0}) > 1 else "result.double", active
+    if failed := tuple(sorted(node for node in resource.blocked if resource.fail_counts.get(node))):
+        return "result.blocked", failed
+    if active:
+        return "running", active
+    if waiting := tuple(node for node in dead if node in unclean):
+        return "result.waits", waiting
+    return "result.unnoticed" if dead else "result.gone", ()
+
+
+def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
+    """Yield one caption for each resource whose status changed or that was started."""
+    first, last = narrative.first, narrative.last
+    was_unclean, unclean = _find_unclean_nodes(narrative.before), _find_unclean_nodes(narrative.steps[-1].world)
+    before = {resource.id: _classify_resource(resource, first, was_unclean) for resource in first.resources}
+    starts: dict[str, list[Caption]] = {}
+    for caption in narrative.captions:
+        if caption.key in START_KEYS:
+            starts.setdefault(caption.resources[0], []).append(caption)
+    members = {node.name for node in last.nodes if node.state in MEMBER_STATES}
+    for resource in last.resources:
+        name, (key, nodes) = resource.id, _classify_resource(resource, last, unclean)
+        old_key, old_nodes = before.get(name, ("result.gone", ()))
+        if key == "pending" or ((key, nodes) == (old_key, old_nodes) and name not in starts):
+            continue
+        own_starts = starts.get(name, [])
+        time = own_starts[-1].time if own_starts and key == "running" else last.time
+        make = partial(Caption, resources=(name,), time=time)
+        if narrative.context.is_background(name) or resource.cloned:
+            started = {node for start in own_starts for node in start.nodes}
+            if here := tuple(node for node in nodes if node in started and node in resource.running):
+                yield make("started", MINOR, nodes=here)
+            elif stopped := tuple(node for node in old_nodes if node in members and node not in nodes):
+                yield make("result.stopped", MINOR, nodes=stopped)
+        elif key != "running":
+            yield make(key, CAUSE if key in PROBLEM_KEYS else RESULT, nodes=nodes)
+        elif old_key in ("result.brain", "result.double"):
+            yield make("result.single", RESULT, nodes=nodes)
+        elif own_starts or nodes != old_nodes:
+            start_key = "started" if old_key == "result.gone" else _name_start(own_starts, nodes == old_nodes)
+            yield make(start_key, RESULT, nodes=nodes)
+
+
+def _name_start(starts: Sequence[Caption], is_same_node: bool) -> str:
+    """Return the message key for a resource that is running after these starts."""
+    keys = {"over" if start.key == "too" else start.key for start in starts}
+    if is_same_node:
+        return "again" if keys <= {"again", "started"} else "result.returned"
+    return next((key for key in ("over", "moved", "live", "again") if key in keys), "started")
+
+
+def _list_promotions(narrative: Narrative) -> Iterator[Caption]:
+    """Yield the instances that were promoted and still have that role."""
+    promoted = {(*item.resources, *item.nodes): item for item in narrative.captions if item.key == "promoted"}
+    for instance in narrative.last.instances:
+        caption = promoted.get((instance.resource.id, instance.node.name))
+        if caption is not None and instance.state == "running" and instance.role in PROMOTED_ROLES:
+            yield caption
+
+
+def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
+    """Yield the nodes that joined, rebooted, became UNCLEAN or ended up without quorum."""
+
+    def find_nodes(*keys: str) -> set[str]:
+        return {node for caption in narrative.captions if caption.key in keys for node in caption.nodes}
+
+    def find_time(*keys: str) -> int:
+        return max(
+            (caption.time for caption in narrative.captions if caption.key in keys), default=narrative.before.time
+        )
+
+    nodes, old = narrative.last.nodes, {node.name: node for node in narrative.first.nodes}
+    members = [node for node in nodes if node.state in MEMBER_STATES and node.quorate is not None]
+    arrived = find_nodes("joined", "met")
+    joined = tuple(
+        node.name
+        for node in members
+        if node.name in arrived and any(other is not node and other.partition == node.partition for other in members)
+    )
+    if joined:
+        is_whole = len(joined) == len(members) and not any(node.partition for node in members)
+        yield Caption("met" if is_whole else "joined", STEP, nodes=joined, time=find_time("joined", "met"))
+    rebooted = find_nodes("up") - set(joined)
+    if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
+        yield Caption("up", HINT, nodes=up, time=find_time("up"))
+    unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
+    unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}  # These wait.
+    # A running node of another partition is UNCLEAN only from one point of view.
+    if absent := tuple(node.name for node in nodes if node.name in unclean and node.quorate is None):
+        yield Caption("result.unclean", HINT, nodes=absent, time=narrative.last.time)
+    inquorate = tuple(node.name for node in nodes if node.quorate is False)
+    if any(name not in old or old[name].quorate is not False for name in inquorate):
+        restarted = find_nodes("up", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
+        has_lost = all(name in old and old[name].quorate and name not in restarted | arrived for name in inquorate)
+        if has_lost:
+            yield Caption(
+                "quorum.lost", RESULT, nodes=inquorate, time=find_time("left", "leaves", "split", "split.parts")
+            )
+        else:
+            yield Caption("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
+
+
+def _has_placement_stayed(narrative: Narrative) -> bool:
+    """Return whether resources are running and none of them was started or stopped after a cause that might do so."""
+    keys = {caption.key for caption in narrative.captions}
+    could_move = any(
+        key.startswith(("fault", "prefer", "ban", "allowed", "cleared", "cleaned", "rule", "node.standby"))
+        for key in keys
+    )
+    before, after = (
+        {resource.id: resource.running for resource in view.resources if not resource.cloned}
+        for view in (narrative.first, narrative.last)
+    )
+    is_busy = any(instance.state == "pending" for instance in narrative.last.instances)
+    is_unchanged = before == after and keys.isdisjoint((*START_KEYS, "stops")) and not is_busy
+    return could_move and is_unchanged and any(after.values())
+
+
+def describe_client_impact(narrative: Narrative, lang: str) -> str:
+    """Return a remark on how long the client was not served, or that it is not served now."""
+    old, new = narrative.first.client, narrative.last.client
+    if new is None or any(instance.state == "dead" for instance in narrative.last.instances):
+        return ""
+    if not new.served:
+        return "" if len(new.servers) > 1 else translate("film.impact.down", lang)
+    seconds = round(_measure_downtime(narrative))
+    if seconds if old is None else not old.served:
+        return translate("film.impact.restored", lang)
+    return translate("film.impact.downtime", lang, seconds=seconds) if seconds else ""
+
+
+def _measure_downtime(narrative: Narrative) -> float:
+    """Return the seconds without service, including an outage that the client has not seen end since the last step."""
+    before, end = narrative.before, narrative.last.time / 1000
+    records = [record for step in narrative.steps for record in step.records if isinstance(record, ClientRecord)]
+    pending = (event.data for event in (*before.agenda, *before.dormant.values()))
+    last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
+    next_change = records[0].time if records else narrative.last.time
+    if last is not None and last.seen != OK and next_change - before.time > INTERVAL:
+        records.insert(0, ClientRecord(before.time, "", "", address="", seen=last.seen, servers=[]))
+    return sum((outage.end or end) - outage.start for outage in find_client_outages(records))

@@ -1,0 +1,122 @@
+"""Check that headlines are short and true, and that events are in order, against the simulated machines."""
+
+import re
+from collections.abc import Sequence
+from itertools import combinations
+from typing import Any
+
+from hasim.i18n import LANGUAGES
+from hasim.lab import kernel
+from hasim.linux.drbd import SplitBrainRecord
+from hasim.pacemaker import World, records
+from hasim.pacemaker.cluster_status import find_running, read_statuses
+from hasim.session import Session
+from hasim.session.steps import Step
+from hasim.views.animation import ClusterAnimation, build_animation
+from hasim.views.animation.captions import Caption
+from hasim.views.animation.headline import compose_headline
+from hasim.views.animation.narrative import build_narrative
+from hasim.views.animation.sentences import measure_width
+
+MAX_WIDTH = 140
+SENTENCE_END = re.compile(r"\.(?: |$)|。")
+FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、[。 ]| [,.;。、]|1000000|  |^ |^[がをにはで]")
+"""Matches unformatted fields, message keys and stray punctuation."""
+RUNNING_KEYS = ("started", "again", "over", "moved", "live", "result.returned", "result.single", "result.single.spread")
+
+
+def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
+    """Build the animation of some steps, and assert the properties of its texts."""
+    animation = build_animation(before, steps, lang)
+    events = [event for frame in animation.frames for event in frame.events]
+    for text in (animation.summary, *(item.text for item in (*animation.frames, *events))):
+        assert not FORMATTING_ARTIFACT.search(text), text
+        assert measure_width(text) <= MAX_WIDTH, text
+    times = [before.time, *(event.time for event in events), animation.frames[-1].view.time]
+    assert times == sorted(times), events
+    headline = compose_headline(build_narrative(before, steps), lang)
+    assert headline.text in ("", animation.summary)
+    assert len(SENTENCE_END.findall(headline.text)) <= 2, headline.text
+    for sentence in (headline.causes, headline.results):
+        assert list(sentence) == sorted(sentence, key=lambda caption: caption.time), headline.text
+    for result in headline.results:
+        assert _is_true(result, before, steps), f"{result.key}: {headline.text}"
+    return animation
+
+
+def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
+    """Return whether a clause of the second sentence holds in the final world. An unknown key is an error."""
+    world, key, nodes = steps[-1].world, result.key, set(result.nodes)
+    statuses, running = read_statuses(world), find_running(world)
+    places = [set(running.get(name, ())) for name in result.resources]
+    believed = [
+        {node for status in statuses.values() for node in status.resources.get(name, ())} for name in result.resources
+    ]
+    unclean = {name for status in statuses.values() for name, state in status.nodes.items() if state == "unclean"}
+    if key in RUNNING_KEYS:
+        is_exact = key == "started" or all(len(place) == 1 for place in places)  # Clones also run elsewhere.
+        return is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)
+    logged = {type(record) for step in steps for record in step.records}
+    checks = {
+        "result.gone": lambda: not any(places),
+        "result.stopped": lambda: not any(nodes <= place for place in places),
+        "result.unnoticed": lambda: not any(places) and all(believed),
+        "result.waits": lambda: not any(places) and nodes <= unclean,
+        "result.blocked": lambda: all(
+            any(status.failcounts.get(name, {}).keys() & nodes for status in statuses.values())
+            for name in result.resources
+        ),
+        "result.double": lambda: all(len(place) > 1 and place <= nodes for place in places),
+        "result.brain": lambda: all(len(place) > 1 and place <= nodes for place in places),
+        "promoted": lambda: all(
+            any(
+                status.resources.get(name, {}).get(node) == "Promoted" for status in statuses.values() for node in nodes
+            )
+            for name in result.resources
+        ),
+        "result.stays": lambda: all(
+            set(new) <= set(find_running(before).get(name, ())) for name, new in running.items()
+        ),
+        "result.redundant": lambda: all(
+            world.network.is_connected(a, b) for a, b in combinations(statuses, 2)
+        ),
+        "joined": lambda: all(len(_find_members(world, node)) > 1 for node in nodes),
+        "met": lambda: all(nodes <= _find_members(world, node) for node in nodes),
+        "up": lambda: all(world.machines[node].on for node in nodes),
+        "result.unclean": lambda: nodes <= unclean,
+        "result.quorum": lambda: not any(statuses[node].quorate for node in nodes),
+        "quorum.lost": lambda: all(
+            read_statuses(before)[node].quorate and not statuses[node].quorate for node in nodes
+        ),
+        "mounted": lambda: records.DoubleMountRecord in logged,
+        "torn": lambda: SplitBrainRecord in logged,
+    }
+    return checks[key]()
+
+
+def _find_members(world: World, node: str) -> set[str]:
+    corosync = world.stacks[node].corosync
+    return set(corosync.members) if corosync is not None else set()
+
+
+class NarrationVerifier:
+    """Collect the steps of each cell of a notebook, and check their narration in every language."""
+
+    def __init__(self, shell: Any) -> None:
+        self._shell = shell
+        self._seen: dict[int, Step] = {}
+        self._cells: list[tuple[World, list[Step]]] = []
+        shell.events.register("post_run_cell", self._collect)
+
+    def _collect(self, _: object) -> None:
+        candidates = [*self._shell.user_ns.values(), *(view.controller.session for view in kernel.VIEWS)]
+        for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
+            if new := [step for step in session.history if id(step) not in self._seen]:
+                worlds = [session.initial_world, *(step.world for step in session.history)]
+                self._cells.append((worlds[-len(new) - 1], new))
+                self._seen.update({id(step): step for step in new})
+
+    def verify(self) -> None:
+        for before, steps in self._cells:
+            for lang in LANGUAGES:
+                check_narration(before, steps, lang)

@@ -1,0 +1,77 @@
+"""A headline gives the cause and the result. `check_narration` asserts that it is short, true and in order."""
+
+import json
+from importlib.resources import files
+from itertools import pairwise
+
+import pytest
+
+from hasim.i18n import LANGUAGES
+from hasim.lab.lesson.demo import list_demos
+from hasim.session import Session
+from hasim.session.inputs import parse_session_file
+from hasim.views.animation import build_headline
+from tests.support.caption_oracle import check_narration
+from tests.support.input_strategies import Data
+from tests.support.sbd import cluster
+from tests.views.animation.helpers import animate, run_and_settle
+from tests.views.animation.test_fencing import create_session
+
+SETTLE: Data = {"settle": True}
+ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
+
+
+@pytest.mark.parametrize("name", list_demos())
+def test_every_scene_of_every_demo(name: str) -> None:
+    header, rows = parse_session_file((files("hasim.course") / "demos" / f"{name}.jsonl").read_text(encoding="utf-8"))
+    session, starts = Session.loads(json.dumps(header) + "\n"), [0]
+    for _, row in rows:
+        if "note" in row:
+            starts.append(len(session.history))
+        if ACTION_KEYS & row.keys():
+            session.apply(row)
+    worlds = [session.initial_world, *(step.world for step in session.history)]
+    for start, end in pairwise(sorted({*starts, len(session.history)})):
+        for lang in LANGUAGES:
+            check_narration(worlds[start], session.history[start:end], lang)
+
+
+def test_failure_before_power_loss_is_listed_first() -> None:
+    inputs = {"fault": "host-down", "host": "192.168.0.250"}, {"wait": 120}, {"fault": "power-off", "node": "node1"}
+    session = create_session()
+    animate(session, *run_and_settle("crm configure monitor switch 60s"))
+    animation = animate(session, *inputs, SETTLE)
+    assert animation.summary == (
+        "192.168.0.250 went down, and node1 lost power and could not be fenced. "
+        "vip and httpd are waiting for node1 to be fenced."
+    )
+    events = [event.text for frame in animation.frames for event in frame.events]
+    failure = next(index for index, text in enumerate(events) if text.startswith("The monitor of switch failed"))
+    assert failure < events.index("node1 lost power.") < events.index("node1 could not be fenced.")
+
+
+def test_quorum_is_not_mentioned_once_the_node_has_rejoined() -> None:
+    session = cluster(3, properties="stonith-watchdog-timeout=10")
+    animate(session, {"fault": "unplug", "node": "node3"}, SETTLE)
+    summary = animate(session, {"fault": "plug", "node": "node3"}, SETTLE).summary
+    assert "node3 joined the cluster" in summary
+    assert "quorum" not in summary
+
+
+def test_downtime_includes_an_outage_that_began_before_the_next_request() -> None:
+    session = Session("tutorial")
+    animate(session, *run_and_settle("pkill -9 httpd"))
+    assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10 s of downtime).")
+
+
+def test_hundred_resources_fit_into_two_lines() -> None:
+    primitives = [f"primitive database-{number} ocf:pacemaker:Dummy" for number in range(100)]
+    configuration = "\n".join(["property stonith-enabled=false", "rsc_defaults resource-stickiness=100", *primitives])
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
+    session.settle()
+    before, start = session.world, len(session.history)
+    session.power("node3", on=False)
+    steps = session.history[start:]
+    expected = "node3 lost power. 16 resources failed over to node2, and 17 resources failed over to node1."
+    assert check_narration(before, steps, "en").summary == build_headline(before, steps, "en") == expected
+    assert len([event for frame in check_narration(before, steps, "ja").frames for event in frame.events]) < 12
