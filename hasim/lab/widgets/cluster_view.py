@@ -16,7 +16,7 @@ from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import Step, find_last_group
-from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
+from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
 from hasim.views.animation.serialize import describe_outage, serialize_view
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
@@ -163,7 +163,7 @@ class ClusterAnimator:
         self._number = self._number or next(self._numbers)
         self.animation = animation
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
-        also = build_animation(before, new, self.second_language).summary if new and self.second_language else ""
+        also = build_headline(before, new, self.second_language) if new and self.second_language else ""
         self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
 

@@ -1,5 +1,5 @@
 // The caption of the cluster view: the headline of a step, and a disclosure with its events that overlays the diagram.
-// This file is prepended to cluster_view.js, which defines `createElement`.
+// This file is concatenated with diagram.js, which defines `createElement`, and cluster_view.js.
 
 const createButton = (className, text, onclick) => Object.assign(createElement("button", className, text), { type: "button", onclick });
 

@@ -60,7 +60,7 @@ def test_quorum_is_not_mentioned_once_the_node_has_rejoined() -> None:
 
 def test_downtime_includes_an_outage_that_began_before_the_next_request() -> None:
     session = Session("tutorial")
-    animate(session, *run_and_settle("pkill -9 httpd"))
+    animate(session, {"at": "node1", "run": "pkill -9 httpd"}, {"wait": 5.6})  # restarted, but not requested yet
     assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10 s of downtime).")
 
 
