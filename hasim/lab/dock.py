@@ -75,6 +75,7 @@ class BoardDock:
                 "cell": view.cell_id,
             }
             for key, view in self._views.items()
+            if view.widget.comm is not None  # It has not been closed.
         ]
         front = self._views.get(self._front)
         return {"boards": boards, "front": self._front, "large": front is not None and front.controller.large}

@@ -151,7 +151,7 @@ def test_node_with_an_equal_score_is_a_correct_answer() -> None:
     prompt = predict.PredictionPrompt(question, "")
     board.fault("unplug", node="node3")
     for answer, mark in (("node1", "✔"), ("node2", "✔"), ("node3", "✘")):
-        assert mark in prompt._render_verdict(Prediction(question, answer, 0).grade(session))
+        assert mark in prompt._describe_verdict(Prediction(question, answer, 0).grade(session))[0]
 
 
 def test_answers_cover_every_subset_of_few_nodes() -> None:

@@ -62,7 +62,7 @@ def test_the_buttons_stop_what_they_began(board: Board) -> None:
         panel._play.click()
         assert panel._play.description == "Stop"
         panel._play.click()
-        assert panel._play.description == "Play"
+        assert panel._play.description == "Replay"
 
     asyncio.run(watch())
     board.controller.seek(4)

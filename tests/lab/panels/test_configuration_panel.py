@@ -75,7 +75,7 @@ def test_an_edited_text_survives_what_happens_meanwhile(board: Board) -> None:
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     board.kill("httpd", "node1")
     assert "migration-threshold=2" in panel._text.value
-    assert translate("panel.configure.label", "en") in panel._note.value
+    assert panel._note.value == ""
     board.standby("node2")
     assert "migration-threshold=2" in panel._text.value
     assert translate("panel.configure.behind", "en") in panel._note.value
