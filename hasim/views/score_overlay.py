@@ -13,7 +13,7 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.resource import Resource
-from hasim.pacemaker.scheduler.scores import ScoreRecord
+from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.views.cluster import Selection
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.constraints import iter_constraints
@@ -88,10 +88,18 @@ def _serialize_score(record: ScoreRecord, lang: str) -> dict[str, Any]:
     causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban.
         causes = [cause for cause in causes if cause.score <= -INFINITY][:1]
-    terms = [[_format_signed(cause.score, "+"), describe_score_cause(cause, lang)] for cause in causes[:MAX_TERMS]]
+    terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
     return {"total": _format_signed(record.score), "negative": record.score < 0, "terms": terms}
+
+
+def _describe_term(cause: ScoreCause, lang: str) -> str:
+    if cause.kind is CauseKind.DEPENDENT:
+        return translate("diagram.scores.dependent", lang, resource=cause.resource)
+    if cause.kind is CauseKind.COLOCATION and cause.id.startswith("#"):  # The implicit constraint of a group.
+        return translate("diagram.scores.group", lang, resource=cause.resource)
+    return describe_score_cause(cause, lang)
 
 
 def _list_constraints(cib: Cib, decision: Decision, lineage: set[str], lang: str) -> Iterator[dict[str, Any]]:

@@ -3,7 +3,7 @@
 from typing import Any
 
 from hasim.cib import Element
-from hasim.lab.model.kill_and_move_targets import list_movable
+from hasim.lab.model.kill_and_move_targets import choose_resource
 from hasim.lab.model.state import ObservableBoardState
 
 
@@ -22,8 +22,8 @@ class ScoreSubject:
         self.resource, self._constraint = resource, ""
 
     def follow_selection(self, change: dict[str, Any]) -> None:
-        """Follow a change of the selected resource, unless it only replaces one that does not exist."""
-        if change["old"] in list_movable(self._state.session):
+        """Follow a change of the selected resource, unless it is the default that the toolbar falls back to."""
+        if change["new"] != choose_resource(self._state.session, change["old"]):
             self.choose(change["new"])
 
     def follow_constraints(self) -> None:
@@ -34,9 +34,11 @@ class ScoreSubject:
         self._constraints = new
         if self._constraint and self._constraint not in new:
             self.choose("")
-        for name, constraint in new.items() if old is not None else ():
+        if old is None:
+            return
+        for name, constraint in new.items():
             resource = constraint.get("rsc") or constraint.get("then")
-            if resource and old is not None and constraint != old.get(name):
+            if resource and constraint != old.get(name):
                 self.resource, self._constraint = resource, name
 
     def _read_constraints(self) -> dict[str, Element] | None:

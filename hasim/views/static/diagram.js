@@ -225,10 +225,11 @@ function createDiagram(scene) {
   const { frame, labels } = scene;
   const client = frame.client && createBox(`hs-client ${frame.client.served ? "served" : "refused"}`,
     createIcon("client"), createElement("b", "", labels.client), createText("", frame.client.label));
-  const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hs-host missing", createIcon("fence"), frame.warning)];
+  const devices = [...frame.devices.map(createDevice), frame.warning && createBox("hs-host missing", createIcon("fence"), frame.warning)].filter(Boolean);
   const hasArc = frame.fencing.some(({ via }) => !via || hasManyNodes(frame));
-  return createBox(`hs-diagram ${hasArc ? "with-arc" : ""}`, client, createNodes(scene), hasManyNodes(frame) && frame.partitions && createNetwork(scene),
-    devices.some(Boolean) && createBox(`hs-hosts ${devices.filter(Boolean).length > 4 ? "crowded" : ""}`, ...devices), createInactive(scene), createLegend(scene));
+  const hosts = devices.length && createBox(`hs-hosts ${devices.length > 4 ? "crowded" : ""}`, ...devices);
+  const below = hasManyNodes(frame) && frame.partitions ? createBox("hs-below", createNetwork(scene), hosts) : hosts;
+  return createBox(`hs-diagram ${hasArc ? "with-arc" : ""}`, client, createNodes(scene), below, createInactive(scene), createLegend(scene));
 }
 
 /** Connect the client, the nodes and the devices. The diagram must already be laid out. */
