@@ -47,6 +47,11 @@ class DrbdReplica:
     shared: bool = False
     boot: int = -1
 
+    @property
+    def disk_state(self) -> str:
+        """The disk state as ``drbdadm`` reports it."""
+        return "UpToDate" if self.fresh else "Inconsistent" if self.generations == (0,) else "Outdated"
+
 
 def get_state_path(resource: str) -> str:
     """Return the path of the file that stores a replica's state."""

@@ -349,7 +349,7 @@ def _collect_replicas(stage: MutableCluster) -> Iterator[ReplicaView]:
             if replica.role != drbd.DOWN:
                 has_peer = bool(drbd.list_connected_peers(stage, node, resource))
                 connection = "StandAlone" if replica.alone else "Connected" if has_peer else "Connecting"
-                yield ReplicaView(node, resource, replica.role, "UpToDate" if replica.fresh else "Outdated", connection)
+                yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
 
 
 def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:

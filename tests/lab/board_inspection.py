@@ -33,7 +33,11 @@ def get_selectable(board: Board) -> list[str]:
     scene = board.view.cluster_widget.view_data["frames"][-1]
     here = [item for node in scene["nodes"] for item in node["resources"]]
     away = [item for node in scene["nodes"] for item in node["restrictions"]]
-    return [item["selection"] for item in (*scene["nodes"], *here, *scene["hosts"], *scene["inactive"], *away)]
+    return [
+        item["selection"]
+        for item in (*scene["nodes"], *here, *scene["devices"], *scene["inactive"], *away)
+        if item["selection"]
+    ]
 
 
 def get_widget_states(board: Board) -> set[str]:

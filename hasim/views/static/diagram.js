@@ -25,13 +25,13 @@ ICONS.sbd = ICONS.disk;
 /** From the most detailed to the most compact. `smallest` is a fraction of the usual font size. */
 const DENSITIES = [
   { name: "full", smallest: 0.72 },
-  { name: "compact", smallest: 0.62 },
+  { name: "compact", smallest: 0.58 },
   { name: "minimal", smallest: 0.3 },
 ];
 const FONT_SIZE = 15; // px
 const LINES_PER_WINDOW = 18; // limits the font size in large mode
 const MIN_CARD_WIDTH = 100; // px, for all nodes to stand in one row
-const CARD_ASPECT = 1.5;
+const CARD_ASPECT = 2;
 const MAX_VOTE_MARKS = 9;
 
 const createElement = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
@@ -308,7 +308,7 @@ function applyScale(view, diagram, { density, size }) {
 function fitDiagram(view, diagram, limit, largest) {
   if (!view.clientHeight || applyScale(view, diagram, limit)) return limit;
   for (let { density, size: high } = limit; ; density++, high = largest) {
-    let low = DENSITIES[density].smallest * Math.min(largest, 1.4 * FONT_SIZE);
+    let low = DENSITIES[density].smallest * Math.max(FONT_SIZE, 0.52 * largest);
     if (!applyScale(view, diagram, { density, size: low }) && density < DENSITIES.length - 1) continue;
     while (high - low > 0.5) {
       const size = (low + high) / 2;

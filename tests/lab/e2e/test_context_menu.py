@@ -88,9 +88,9 @@ def test_many_machines_show_who_hears_whom_and_stay_where_they_are(journey: Any)
     before = journey.page.evaluate(PLACES)
     journey.add_cell(CUT)
     journey.page.wait_for_function("() => document.querySelectorAll('.hs-partition').length === 2")
-    said = [each.split() for each in journey.page.locator(".hs-partition").all_inner_texts()]
+    said = [each.split() for each in journey.page.locator(".hs-members").all_inner_texts()]
     assert said == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
-    assert journey.page.locator(".hs-node > .hs-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
-    assert journey.page.locator(".hs-network > .hs-link.cut").inner_text() == "✂"
+    assert journey.page.locator(".hs-node .hs-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
+    assert journey.page.locator(".hs-network > .hs-link.cut").count() == 1
     assert journey.page.evaluate(PLACES) == before
     journey.photograph("rooms")

@@ -185,10 +185,6 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
 # Status queries
 
 
-def _get_disk_state(copy: DrbdReplica) -> str:
-    return "UpToDate" if copy.fresh else "Inconsistent" if copy.generations == (0,) else "Outdated"
-
-
 def _list_peer_hosts(context: MachineContext, name: str) -> list[str]:
     """List the other hosts in the resource's ``on NAME`` sections."""
     text = drbd.read_config(context.machine, name)
@@ -202,12 +198,12 @@ def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
         return context.fail(f"{name}: No such resource", 10)
     drbd.synchronize(context.stage, context.node, name)
     copy = _get_replica(context, name)
-    context.out(f"{name} role:{copy.role}\n  disk:{_get_disk_state(copy)}\n")
+    context.out(f"{name} role:{copy.role}\n  disk:{copy.disk_state}\n")
     linked = drbd.list_connected_peers(context.stage, context.node, name)
     for peer in _list_peer_hosts(context, name):
         if peer in linked:
             other = drbd.load(context.stage.machines[peer], name)
-            context.out(f"  {peer} role:{other.role}\n    peer-disk:{_get_disk_state(other)}\n")
+            context.out(f"  {peer} role:{other.role}\n    peer-disk:{other.disk_state}\n")
         else:
             context.out(f"  {peer} connection:{'StandAlone' if copy.alone else 'Connecting'}\n")
     context.out("\n")
@@ -221,8 +217,8 @@ def _role(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 def _dstate(context: MachineContext, name: str, options: frozenset[str]) -> int:
     linked = drbd.list_connected_peers(context.stage, context.node, name)
-    others = [_get_disk_state(drbd.load(context.stage.machines[peer], name)) for peer in linked] or ["DUnknown"]
-    context.out("/".join((_get_disk_state(_get_replica(context, name)), *others)) + "\n")
+    others = [drbd.load(context.stage.machines[peer], name).disk_state for peer in linked] or ["DUnknown"]
+    context.out("/".join((_get_replica(context, name).disk_state, *others)) + "\n")
     return 0
 
 

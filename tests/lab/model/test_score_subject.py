@@ -1,0 +1,43 @@
+"""The diagram shows scores only for a resource that the user has pointed at."""
+
+from hasim import Session
+from hasim.lab import Board
+
+
+def get_title(board: Board) -> str:
+    return str(board.view.cluster_widget.scores.get("title", ""))
+
+
+def test_scores_follow_the_selection_until_they_are_hidden() -> None:
+    board = Board(Session("tutorial"), autosave=False)
+    board.kill("httpd")
+    assert get_title(board) == ""
+    board.view.open_menu("resource:httpd@node1")
+    assert get_title(board) == "Score of httpd"
+    board.view.open_menu("resource:vip@node1")
+    assert board.controller.selected == "vip"
+    board.controller.selected = "web"
+    assert get_title(board) == "Score of web"
+    board.view.cluster_widget.scores = {}  # as the page does
+    board.kill("httpd")
+    assert get_title(board) == ""
+
+
+def test_scores_follow_a_new_constraint_while_it_exists() -> None:
+    board = Board(Session("tutorial"), autosave=False)
+    board.move("web", "node2")
+    assert get_title(board) == "Score of web"
+    board.unmove("web")
+    assert get_title(board) == ""
+
+
+def test_scores_do_not_reveal_a_hidden_result() -> None:
+    board = Board(Session("tutorial"), autosave=False)
+    board.controller.selected = "vip"
+    before = board.view.cluster_widget.scores
+    board.controller.hidden = True
+    board.standby("node1")
+    board.controller.selected = "web"
+    assert board.view.cluster_widget.scores == before
+    board.controller.hidden = False
+    assert board.view.cluster_widget.scores["nodes"]["node1"]["negative"]

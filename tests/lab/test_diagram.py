@@ -1,0 +1,38 @@
+"""The diagram in Chromium, without Jupyter: it fits its box and stays legible."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from docs.generators.diagrams import MOMENTS, run_large_cluster, run_lesson, show_scene
+
+pytestmark = pytest.mark.browser
+
+MEASURE = """() => {
+  const view = document.querySelector(".hs-view").getBoundingClientRect();
+  const diagram = document.querySelector(".hs-diagram");
+  const outside = [...diagram.querySelectorAll("div, span")].filter((element) => {
+    const { width, top, bottom, left, right } = element.getBoundingClientRect();
+    return width && Math.max(view.top - top, bottom - view.bottom, view.left - left, right - view.right) > 1;
+  }).map((element) => element.className);
+  return { outside, size: parseFloat(diagram.style.fontSize), text: diagram.innerText };
+}"""
+SUBJECTS = {
+    "scores": ("stickiness", "app-likes-node1", "200"),
+    "quorum": ("Quorum device", "votes for node1", "no quorum"),
+    "watchdog": ("reset in", "UNCLEAN", "counts as fenced in"),
+}
+
+
+def test_diagram_fits_and_names_its_subject(page: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    scenes = [(run_lesson(MOMENTS[name]), words) for name, words in SUBJECTS.items()]
+    scenes.append((run_large_cluster(16, 100), ("node16", "web1", "mail20")))
+    for traits, words in scenes:
+        for size in ((560, 300), (640, 420)):
+            show_scene(page, traits, size)
+            result = page.evaluate(MEASURE)
+            assert not result["outside"]
+            assert result["size"] >= 8.5
+        assert [word for word in words if word not in result["text"]] == []

@@ -1,0 +1,185 @@
+"""The diagram shows the mechanisms that a cluster has, and its countdowns agree with the simulation."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from hasim.pacemaker import records
+from hasim.session import Session
+from hasim.views.animation.serialize import serialize_view
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.mechanisms import Mechanisms
+from hasim.views.score_overlay import build_score_overlay
+
+THREE = ["node1", "node2", "node3"]
+DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
+SWITCH = 'stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map="node1:1;node2:2"'
+
+
+def start(configuration: str, **options: Any) -> Session:
+    session = Session("two-servers", configure=configuration, **options)
+    session.settle()
+    return session
+
+
+def draw(session: Session) -> dict[str, Any]:
+    return serialize_view(build_cluster_view(session), "en")
+
+
+def read(session: Session) -> Mechanisms:
+    return build_cluster_view(session).mechanisms
+
+
+def list_facts(session: Session, node: str) -> list[str]:
+    return [fact["text"] for fact in draw(session)["facts"].get(node, ())]
+
+
+def find_time(session: Session, kind: type) -> int:
+    return next(record.time for step in session.history for record in step.records if isinstance(record, kind))
+
+
+def test_healthy_pair_shows_no_mechanisms() -> None:
+    frame = draw(Session("tutorial"))
+    assert frame["partitions"] == [{"nodes": ["node1", "node2"], "votes": None, "countdown": None}]
+    assert [device["icon"] for device in frame["devices"]] == ["gateway"]
+    assert not any(frame[key] for key in ("facts", "fencing", "warning", "monitors"))
+    resources = frame["nodes"][0]["resources"]
+    assert [(item["group"], bool(item["clone"])) for item in resources] == [("web", False), ("web", False), ("", True)]
+
+
+def test_monitor_countdown_ends_when_the_failure_is_noticed() -> None:
+    session = Session("tutorial")
+    session.wait(123)
+    dormant = session.world.time + read(session).monitors["httpd", "node1"].left
+    session.kill("httpd", settle=False)
+    assert list(draw(session)["monitors"]) == ["resource:httpd@node1"]
+    assert session.world.time + read(session).monitors["httpd", "node1"].left == dormant
+    session.settle()
+    assert 0 <= find_time(session, records.FailCountRecord) - dormant < 500
+
+
+def test_token_timeout_precedes_the_new_membership() -> None:
+    session = start("property stonith-enabled=false", nodes=THREE)
+    session.fault("power-off", node="node3")
+    token = read(session).membership["node1"]
+    assert token.kind == "token"
+    assert list_facts(session, "node3") == ["node1 still sees it as online"]
+    session.wait(token.left / 1000 + 0.1)
+    consensus = read(session).membership["node1"]
+    due = session.world.time + consensus.left
+    session.settle()
+    assert (consensus.kind, find_time(session, records.MembershipRecord)) == ("consensus", due)
+    assert not read(session).membership
+    assert not list_facts(session, "node3")
+
+
+def test_votes_of_each_partition() -> None:
+    session = start("property stonith-enabled=false", nodes=THREE)
+    session.fault("unplug", node="node3")
+    session.settle()
+    frame = draw(session)
+    votes = [(part["nodes"], part["votes"]["own"], part["votes"]["quorate"]) for part in frame["partitions"]]
+    assert votes == [(["node1", "node2"], 2, True), (["node3"], 1, False)]
+    assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that it is down"]
+    assert not frame["warning"]
+
+
+def test_one_of_two_links_does_not_split_the_cluster() -> None:
+    session = start("property stonith-enabled=false", links=2)
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    frame = draw(session)
+    assert (frame["links"], len(frame["partitions"]), frame["warning"]) == ([[["node1", "node2"]], []], 1, "")
+    session.fault("cut", between=["node1", "node2"], link=1)
+    session.settle()
+    assert len(draw(session)["partitions"]) == 2
+    assert "stonith-enabled=false" in draw(session)["warning"]
+
+
+def test_fencing_is_shown_from_its_delay_until_the_target_rejoins() -> None:
+    session = start(f"property stonith-enabled=true\nprimitive switch {SWITCH} pcmk_delay_base=20s")
+    session.fault("power-off", node="node2")
+    session.wait(10)
+    frame = draw(session)
+    assert [(device["icon"], device["title"]) for device in frame["devices"]][1] == ("fence", "Fence device switch")
+    assert frame["fencing"] == [{"origin": "node1", "target": "node2", "phase": "pending", "via": "192.168.0.250"}]
+    assert "UNCLEAN" in list_facts(session, "node2")[0]
+    delay = read(session).fencing[0].countdown
+    assert delay is not None
+    assert session.world.time + delay.left == pytest.approx(
+        find_time(session, records.FenceRequestRecord) + 20_000, abs=200
+    )
+    session.wait(delay.left / 1000 + 10)
+    assert list_facts(session, "node2") == ["fenced (reboot) by node1 with switch"]
+    session.settle()
+    assert not draw(session)["fencing"]
+    session.run("node2", "systemctl stop pacemaker corosync")
+    session.settle()
+    assert not draw(session)["fencing"]
+
+
+@pytest.mark.parametrize(("fault", "reason"), [("unplug", "quorum"), ("freeze", "killed")])
+def test_watchdog_countdown_ends_at_the_reset(fault: str, reason: str) -> None:
+    session = start("property stonith-enabled=true", nodes=THREE)
+    for line in (
+        "modprobe softdog; systemctl enable sbd; systemctl stop pacemaker corosync",
+        "systemctl start pacemaker",
+    ):
+        for node in THREE:
+            session.run(node, line)
+    session.settle()
+    session.run("node1", "crm configure property stonith-watchdog-timeout=10")
+    session.settle()
+    assert list_facts(session, "node3") == ["watchdog fed (5 s timeout)"]
+    if fault == "unplug":
+        session.fault("unplug", node="node3")
+    else:
+        session.run("node3", "pkill -STOP sbd")
+    predictions = []
+    while session.world.machines["node3"].on:
+        watchdog = read(session).watchdogs["node3"]
+        if watchdog.countdown:
+            assert watchdog.reason == reason
+            predictions.append(session.world.time + watchdog.countdown.left)
+        session.wait(0.7)
+    assert len(predictions) > 4
+    assert predictions == pytest.approx([find_time(session, records.WatchdogRecord)] * len(predictions), abs=1000)
+
+
+def test_shared_disk_mounted_twice_or_lost() -> None:
+    session = Session("two-servers")
+    session.run("node1", "mkfs.xfs /dev/sdb1; mkdir /data; mount /dev/sdb1 /data")
+    assert draw(session)["devices"][-1]["wires"] == {"node1": "mounted", "node2": ""}
+    session.run("node2", "mkdir /data; mount /dev/sdb1 /data")
+    assert draw(session)["devices"][-1]["wires"] == {"node1": "conflict", "node2": "conflict"}
+    session.fault("disk-lost", node="node2", disk="/dev/sdb")
+    assert list_facts(session, "node2") == ["/data mounted (xfs)", "no path to /dev/sdb"]
+
+
+def test_drbd_state() -> None:
+    session = Session("two-servers")
+    for node in session.nodes:
+        session.run(node, "yum install -y drbd-utils")
+        session.write(node, "/etc/drbd.d/r0.res", "resource r0 {\n  device /dev/drbd0;\n}\n")
+        session.run(node, "drbdadm create-md r0; drbdadm up r0")
+    assert "DRBD r0: Secondary, Inconsistent, Connected" in list_facts(session, "node1")
+    session.run("node1", "drbdadm primary --force r0")
+    session.fault("cut", between=["node1", "node2"])
+    assert "DRBD r0: Primary, UpToDate, Connecting" in list_facts(session, "node1")
+
+
+def test_scores_and_constraints_of_a_resource() -> None:
+    lines = ["property stonith-enabled=false", f"primitive db {DUMMY}", f"primitive app {DUMMY}"]
+    lines += ["location home db 100: node2", "colocation together inf: app db", "order first Mandatory: db app"]
+    world = start("\n".join(lines)).world
+    overlay = build_score_overlay(world, "db", "en")
+    assert overlay["nodes"]["node2"] == {
+        "total": "100",
+        "negative": False,
+        "terms": [["+100", "location constraint home"]],
+    }
+    assert {item["text"] for item in overlay["constraints"]} == {"app runs with db (INF)", "first db, then app"}
+    assert build_score_overlay(world, "app", "en")["nodes"]["node1"]["total"] == "−INF"
+    assert build_score_overlay(world, "unknown", "en") == {}
