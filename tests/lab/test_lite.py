@@ -18,6 +18,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES
 from scripts import browser, jupyterlite
 from tests.lab.journey import BACK, RESTART
+from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT, require_program
 
 pytestmark = pytest.mark.browser
@@ -156,6 +157,8 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-act-kill")
     assert "from node2" in page.inner_text(".hs-client")
+    page.locator(".hasim-tabs > .lm-TabBar:visible").get_by_text(translate("tab.terminal", "en")).click()
+    check_command_and_edit(page, uses_jupyterlab_components=True)
     photograph(page)
     assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 

@@ -15,6 +15,10 @@ function createElement(tag, className, properties = {}, attributes = {}) {
 /** Remove the control characters with which simulated output could drive xterm.js. */
 const stripControls = (text) => text.replace(/[^\P{Cc}\n\t](\[[0-9;?]*[a-zA-Z])?/gu, "");
 
+/** Replace tabs with spaces, because a tab does not wrap and would vanish at the edge of a narrow pane. */
+const expandTabs = (text) => text.replace(/^.*\t/gm, (line) =>
+  line.split("\t").reduce((left, right) => left + " ".repeat(8 - (left.length % 8)) + right));
+
 /** Return a name such as "Enter", "Shift+Tab" or "Ctrl+c". */
 function nameKey({ ctrlKey, altKey, metaKey, shiftKey, key }) {
   const modifiers = [ctrlKey && "Ctrl", altKey && "Alt", metaKey && "Meta", shiftKey && "Shift"].filter(Boolean);
@@ -227,6 +231,7 @@ class XtermScreen {
     const { fontFamily, fontSize } = getComputedStyle(host);
     const widget = new Terminal(connection, {
       fontFamily, fontSize: Number.parseFloat(fontSize), lineHeight: 1.1, scrollback: 20000, cursorBlink: false, convertEol: true,
+      autoFit: false,
     });
     await widget.ready.catch(() => {});
     // The widget has no public access to its xterm.js instance, which is needed for scrolling.
@@ -252,15 +257,19 @@ class XtermScreen {
   }
 
   fit() {
-    this.widget.setOption("fontSize", Number.parseFloat(getComputedStyle(this.host).fontSize));
-    this.widget.processMessage(this.Widget.Msg.FitRequest);
+    const { widget } = this;
+    widget.setOption("fontSize", Number.parseFloat(getComputedStyle(this.host).fontSize));
+    // Left on, autoFit would shrink the screen to two columns whenever the page is hidden, as during a theme change.
+    widget.setOption("autoFit", true);
+    widget.processMessage(this.Widget.Msg.UpdateRequest);
+    widget.setOption("autoFit", false);
   }
 
   draw(display) {
     this.display = display;
     if (this.isWriting) return;
     const { output, prompt, line, cursor, isFullScreen } = display, { term } = this;
-    const before = stripControls(output + prompt + line.slice(0, cursor)), after = line.slice(cursor);
+    const before = expandTabs(stripControls(output + prompt + line.slice(0, cursor))), after = line.slice(cursor);
     const frame = CLEAR_SCREEN + (isFullScreen ? HIDE_CURSOR : SHOW_CURSOR) + before + (after && SAVE_CURSOR + after + RESTORE_CURSOR);
     if (frame === this.drawn) return;
     // Redrawing everything leaves wrapping and character widths to xterm.js; only appending is cheaper.
@@ -470,7 +479,8 @@ class Pane {
   /** Load the components when the pane is first shown, because xterm.js cannot measure hidden text. */
   async onResize() {
     if (!this.host.offsetWidth) return;
-    this.loading ??= Promise.all([XtermScreen.create(this.host, this.input), loadShared("@codemirror/view", "@codemirror/commands")]);
+    this.loading ??= loadShared("@codemirror/view", "@codemirror/commands")
+      .then(async (modules) => [await XtermScreen.create(this.host, this.input), modules]);
     const [screen, editorModules] = await this.loading;
     if (this.isDisposed) return screen?.dispose();
     this.editorModules = editorModules;
@@ -496,7 +506,7 @@ class Pane {
     if (this.model.get("wants_focus") && el.offsetParent) {
       this.model.set("wants_focus", false);
       this.model.save_changes();
-      this.focus();
+      if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus(); // the user may have been faster
     }
   }
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab.terminal_pane import PaneDriver
+from tests.lab.terminal_pane import PaneDriver, check_command_and_edit
 
 pytestmark = pytest.mark.browser
 
@@ -102,6 +102,9 @@ def test_notebook_7_and_voila_show_the_same(where: str, lang: str, journey: Any)
         assert journey.click(".hasim-act-kill")["blank"] == 0
     journey.runs("httpd", "node2")
     journey.photograph(where)
+    journey.open_tab("terminal")
+    check_command_and_edit(journey.page, uses_jupyterlab_components=where != "voila")
+    journey.photograph(f"{where}-terminal")
 
 
 def test_why_leads_to_the_statement_and_to_what_it_would_take(journey: Any) -> None:

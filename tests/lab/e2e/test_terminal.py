@@ -107,6 +107,7 @@ def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
         page.wait_for_function(BACKGROUND, arg=True)
         page.wait_for_selector("#jupyterlab-splash", state="detached")
         journey.photograph("terminal-editor")
+        assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") > 30
         assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
