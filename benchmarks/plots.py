@@ -78,6 +78,12 @@ def count_figures() -> int:
     return sum(isinstance(each, Figure) for each in gc.get_objects())
 
 
+def render_tab(board: Board, session: Session) -> object:
+    """Render the default figure of the Plots tab for a session."""
+    board.view.plots._source = (session, session)
+    return board.view.plots._create_reply(PANEL)["src"]
+
+
 def main() -> None:
     """Print the results."""
     steps = int(sys.argv[1]) if len(sys.argv) > 1 else 1000
@@ -85,13 +91,13 @@ def main() -> None:
     board = Board(Session("tutorial"), autosave=False)
     renderers: dict[str, Callable[[Session], object]] = {
         "cell": lambda session: render_overview(session, "en"),
-        "side panel": lambda session: board.view.cluster_widget._render_plot(session.timeline(), PANEL)["src"],
+        "Plots tab": lambda session: render_tab(board, session),
     }
     compare_figures(renderers)
     before = count_figures()
     for number in range(1, steps + 1):
         take_step(board, number)
-        renderers["cell" if number % 2 else "side panel"](board.session)
+        renderers["cell" if number % 2 else "Plots tab"](board.session)
     print(f"live figures before and after {steps} steps: {before}, {count_figures()}")
 
 

@@ -20,7 +20,7 @@ body:
     attributes:
       label: The session
       description: >-
-        On the Board, open More, then "Keep and share", and paste the link or drop the session file here. With it, everybody sees
+        On the Board, choose "Save, share or open" in the ⋯ menu, and paste the link or drop the session file here. With it, everybody sees
         exactly what you saw. A session of your own configuration has its names and addresses in it, but no passwords.
   - type: input
     id: version

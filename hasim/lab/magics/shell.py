@@ -61,7 +61,7 @@ def predict(line: str, cell: str) -> None:
 
 def pre_run_cell(_: object = None) -> None:
     """Mark the start of a cell, whose steps are shown as one animation."""
-    with RENDER_LOCK:  # Wait until the side panel has restored rcParams.
+    with RENDER_LOCK:  # Wait until the Plots tab has restored rcParams.
         CELL.is_running = True
 
 

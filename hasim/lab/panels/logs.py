@@ -36,8 +36,8 @@ class LogsPanel:
         self._controller, self._lang = controller, lang
         nodes = controller.session.nodes
         self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="6em", margin="2px"))
-        self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="12em", margin="2px"))
-        self._text = widgets.Text(layout=widgets.Layout(width="7em", margin="2px"), continuous_update=False)
+        self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="11em", margin="2px"))
+        self._text = widgets.Text(layout=widgets.Layout(width="5em", margin="2px"), continuous_update=False)
         follow = translate("panel.logs.follow", lang)
         self._follow = widgets.Checkbox(
             value=True, description=follow, indent=False, layout=widgets.Layout(width="auto")

@@ -14,7 +14,10 @@ function render({ model, el }) {
   el.setAttribute("aria-busy", "true");
 
   function update() {
-    if (!box.height) return void (pending = null, wantedKey = "", el.setAttribute("aria-busy", "true"));
+    if (!box.height) { // hidden: request the plot again when the tab is opened
+      [pending, ready, wantedKey] = [null, null, ""];
+      return el.setAttribute("aria-busy", "true");
+    }
     const request = {
       revision: model.get("revision"),
       width: Math.max(Math.round(box.width), MIN_WIDTH), height: Math.max(Math.round(box.height), MIN_HEIGHT),

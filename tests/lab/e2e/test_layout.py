@@ -81,6 +81,8 @@ def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(journey:
     page.wait_for_selector(".hasim-act-undo:enabled:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
     journey.photograph("layout-exercise")
+    keys.press("Shift+Enter")
+    page.wait_for_selector(".jp-Notebook:focus-within")
 
     panels = page.locator(".hasim-panels:visible")
     height = panels.bounding_box()["height"]

@@ -1,4 +1,4 @@
-"""Keep and share, and your own cluster: the panels of the Board, and the box without one."""
+"""The dialogs that save, open and import, and the import form without a Board."""
 
 from __future__ import annotations
 

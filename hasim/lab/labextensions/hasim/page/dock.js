@@ -49,6 +49,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.split = new SplitPanel({ spacing: 5 });
       this.side = new Panel();
       this.side.addClass("hasim-dock");
+      this.side.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
       this.bar = new Widget({ node: createElement("div", "hasim-dock-bar") });
       this.side.addWidget(this.bar);
       this.side.hide();
@@ -105,6 +106,14 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.show(front);
       this.setFullscreen(large);
       if (focus) this.focusTerminal(this.boards.get(focus), this.lastRun);
+    }
+
+    /** Shift+Enter returns the focus from a terminal to the notebook, so that the learner can go on running cells. */
+    leaveTerminal(event) {
+      if (event.key !== "Enter" || !event.shiftKey || this.isFullscreen || !event.target.matches(".hasim-terminal-input")) return;
+      event.preventDefault();
+      event.stopPropagation();
+      this.panel.content.activate();
     }
 
     /** Record the cells that are run together, as by Run All. */
