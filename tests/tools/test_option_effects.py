@@ -16,8 +16,9 @@ from docs.generators.option_specs import (
     list_option_summaries,
     render_page,
 )
+from hasim.linux.tty import FollowRequest, Tty
 from hasim.pacemaker import MutableCluster, World, settle
-from hasim.tools.shell_runner import run_line
+from hasim.tools.shell_runner import render_live_output, run_line
 from tests.support.clusters import tutorial
 from tests.support.machines import bare_world
 
@@ -57,11 +58,15 @@ def world() -> World:
 def outcome(line: str) -> object:
     """Return a line's output and exit status, and the later state of the machines except for their shells.
 
-    A line that begins with ``bare:`` is typed on a server without any cluster software.
+    A line that begins with ``bare:`` is typed on a server without any cluster software, and one that begins
+    with ``tty:`` on a terminal.
     """
     first = bare_world() if line.startswith("bare:") else world()
     stage = MutableCluster(first)
-    result = run_line(stage, "node1", line.removeprefix("bare:"))
+    tty = Tty() if line.startswith("tty:") else None
+    result = run_line(stage, "node1", line.removeprefix("bare:").removeprefix("tty:"), tty)
+    if tty and tty.wait and isinstance(tty.wait.request, FollowRequest):
+        return render_live_output(stage.freeze(), tty.wait)
     ended = stage.time
     stage.run_until(ended + A_WHILE)
     shell = first.machines["node1"].shell

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
+from hasim.linux.tty import TERMINAL_HINT
 from hasim.session import Session
 from tests.support import require_program
 from tests.support.crm_oracle import get_real_crm
@@ -130,7 +131,8 @@ def level(text: str, folder: Path) -> str:
 def real(folder: Path, home: Path, words: list[str], stdin: str = "") -> tuple[str, str, int]:
     require_program("crm")
     result = get_real_crm().run(("-H", str(folder), *words), stdin, home)
-    return level(result.stdout, folder), level(result.stderr, folder), result.exit
+    stderr = result.stderr.removesuffix(f"hasim: crm has no commands to read. {TERMINAL_HINT}\n")
+    return level(result.stdout, folder), level(stderr, folder), result.exit
 
 
 def ours(dialect: str, line: str, folder: Path) -> tuple[str, str, int]:
