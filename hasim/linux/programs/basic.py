@@ -277,7 +277,8 @@ def editor(context: MachineContext, arguments: list[str]) -> int:
     if context.terminal is None:
         return context.fail(
             f"An editor needs a terminal. {TERMINAL_HINT} A cell that begins with "
-            f"%%write {context.node} {paths[0] if paths else '/FILE'} saves the rest of the cell as that file.",
+            f"%%write {context.node} {paths[0] if paths else '/FILE'} saves the rest of the cell as that file."
+            " For a small change: sed -i, echo TEXT >> FILE or cat > FILE <<EOF.",
             3,
         )
     for path in paths or [""]:

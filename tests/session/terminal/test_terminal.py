@@ -383,7 +383,7 @@ EVENTS = st.tuples(
 )
 
 
-@settings(max_examples=25, derandomize=True, phases=[Phase.generate])  # Shrinking would take minutes.
+@settings(max_examples=25, phases=[Phase.generate])  # Shrinking would take minutes.
 @given(st.lists(EVENTS, min_size=10, max_size=30))
 def test_replay_gives_the_same_world_and_undo_restores_the_terminal(events: list[tuple[int, tuple[str, str]]]) -> None:
     session = Session("tutorial")
