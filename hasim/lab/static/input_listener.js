@@ -78,6 +78,9 @@ function initialize({ model }) {
     (findElement(selection) || findView())?.focus({ preventScroll: true });
   }
 
+  /** Move the focus out of a dialog that is about to close. Large mode hides the toolbar along with it. */
+  const leaveDialog = () => focus(model.get("large") ? "" : OVERFLOW);
+
   function openMenu({ selection, title, items, lang }) {
     closeMenu(false);
     const box = document.createElement("div");
@@ -147,6 +150,7 @@ function initialize({ model }) {
     if (target.closest(USES_ARROW_KEYS) && event.key.startsWith("Arrow")) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
     if (target.closest(".hs-events[open]") || (event.key === " " && target.closest(".hs-events"))) return; // see caption.js
+    if (event.key === "Escape" && target.closest(".hasim-dialog")) leaveDialog();
     consume(event);
     model.send({ key: event.key });
   }
@@ -156,6 +160,7 @@ function initialize({ model }) {
     const wasOpen = menu?.selection;
     if (menu && !menu.box.contains(target)) closeMenu(false);
     if (target?.closest(`.hasim-${board} .hasim-act-more`) && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
+    if (target?.closest(`.hasim-${board} .hasim-dialog-close`)) leaveDialog();
     const clicked = target?.closest(CLICKABLE);
     if (clicked?.closest(viewSelector))
       model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });

@@ -100,6 +100,7 @@ def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(journey:
     page.wait_for_selector(".hasim-dialog-close:focus")
     keys.press("Escape")
     page.wait_for_selector(".hasim-why:visible")
+    page.wait_for_selector(".hasim-act-more:focus")
     page.set_viewport_size({"width": 900, "height": 900})
     page.wait_for_selector(".hasim-dock-top")
     page.wait_for_function(DIAGRAM_IN_VIEW)
