@@ -131,14 +131,14 @@ def level(text: str, folder: Path) -> str:
 def real(folder: Path, home: Path, words: list[str], stdin: str = "") -> tuple[str, str, int]:
     require_program("crm")
     result = get_real_crm().run(("-H", str(folder), *words), stdin, home)
-    stderr = result.stderr.removesuffix(f"hasim: crm has no commands to read. {TERMINAL_HINT}\n")
-    return level(result.stdout, folder), level(stderr, folder), result.exit
+    return level(result.stdout, folder), level(result.stderr, folder), result.exit
 
 
 def ours(dialect: str, line: str, folder: Path) -> tuple[str, str, int]:
     cluster = session(dialect).fork("tried")
     result = cluster.run("node2", f"crm {line}")
-    return level(result.stdout, folder), level(result.stderr, folder), result.exit
+    stderr = result.stderr.removesuffix(f"hasim: crm has no commands to read. {TERMINAL_HINT}\n")
+    return level(result.stdout, folder), level(stderr, folder), result.exit
 
 
 @pytest.fixture(scope="module", params=["1.1", "2.1"])
