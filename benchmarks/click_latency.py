@@ -1,15 +1,15 @@
-"""The Board in JupyterLab in a real Chromium: milliseconds from a click to the changed picture, and memory.
+"""The Board in JupyterLab in Chromium: milliseconds from a click to the first changed frame, and typing echo.
 
-python benchmarks/click_latency.py [CLICKS [MORE]]
+python benchmarks/click_latency.py [--clicks N] [--memory N]
 
-CLICKS kills (50 by default), each with its undo, are timed, with the parts of the time before, in and after the kernel.
-Then MORE clicks (1000 by default) are made, to measure how much the memory of the page and of the kernel and the number
-of widgets grow. The kernel's memory, given as PSS, is also measured for a new lesson.
+Each action is timed on the tutorial and on 16 nodes with 100 resources, and undone afterwards. The time is split into
+the parts before the step starts in the kernel, until the kernel sends the first frame, and until the page draws it.
+Typing in the terminal is timed from the key press to the next rendering, and must send no message to the kernel.
 """
 
 from __future__ import annotations
 
-import json
+import argparse
 import statistics
 import sys
 import tempfile
@@ -20,30 +20,56 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from scripts import browser
 
-WARM_UP = 4
+WARM_UP = 2
+UNDO = ".hasim-act-undo"
+LARGE = """\
+from hasim import Session
+from hasim.lab import Board
+
+lines = [f"primitive r{index} ocf:pacemaker:Dummy op monitor interval=10s" for index in range(100)]
+lines.append("property stonith-enabled=false")
+session = Session.from_config("\\n".join(lines), nodes=[f"node{index}" for index in range(1, 17)])
+board = Board(session)
+board
+"""
+CLUSTERS = {"tutorial": (browser.BOARD, 50), "16 nodes, 100 resources": (LARGE, 250)}
+"""The cell that creates each cluster, and the target for its median in milliseconds."""
 TRACE = """\
-import time
+import gc, re, time
+from ipywidgets.widgets import widget
 
 steps = []
 
-def traced(step=board.controller.run_step):
-    def run(*given, **more):
-        begin = time.time()
-        step(*given, **more)
-        steps.append((begin * 1000, time.time() * 1000))
-    return run
+def trace_step(*args, run_step=board.controller.run_step, **kwargs):
+    steps.append([time.time() * 1000])
+    run_step(*args, **kwargs)
 
-board.controller.run_step = traced()
+def trace_send(message, buffers=None, send=board.view.cluster_widget._send):
+    send(message, buffers)
+    if steps and "view_data" in message.get("state", ()):
+        steps[-1].append(time.time() * 1000)
+
+def measure_memory():
+    gc.collect()
+    pss = int(re.search(r"^Pss: *([0-9]+)", open("/proc/self/smaps_rollup").read(), re.M)[1]) / 1024
+    return pss, len(widget._instances)
+
+board.controller.run_step = trace_step
+board.view.cluster_widget._send = trace_send
 """
-"""Records when the kernel begins and ends each step, in milliseconds since the epoch."""
-TELL = """\
-import gc, json, re
-from ipywidgets.widgets import widget
-gc.collect()
-pss = int(re.search(r'^Pss: *([0-9]+)', open('/proc/self/smaps_rollup').read(), re.M)[1]) / 1024
-print('KERNEL', round(pss, 1), len(widget._instances), json.dumps(steps[-2000:]).replace(' ', ''))
-steps.clear()
-"""
+"""Records when the kernel starts each step and sends its frames, in milliseconds since the epoch."""
+WATCH_ECHO = """(screen) => {
+  const kernel = window.jupyterapp.shell.currentWidget.sessionContext.session.kernel;
+  const echo = window.echo = { times: [], messages: 0 };
+  let pressed = 0;
+  window.addEventListener('keydown', (event) => { pressed = event.timeStamp; }, true);
+  screen.xterm.onRender(() => {
+    if (pressed) echo.times.push(performance.now() - pressed);
+    pressed = 0;
+  });
+  kernel.anyMessage.connect((_, { direction }) => { if (direction === 'send') echo.messages++; });
+}"""
+"""Records the time from each key press to the next rendering of the terminal, and counts messages to the kernel."""
 CYCLES = """async ([buttons, times]) => {
   const film = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
   const until = (made) => new Promise((resolve) => {
@@ -63,95 +89,98 @@ CHUNK = 50
 
 
 def main() -> None:
-    """Start JupyterLab and a browser, then kill httpd and undo it, again and again."""
-    clicks = int(sys.argv[1]) if len(sys.argv) > 1 else 50
-    more = int(sys.argv[2]) if len(sys.argv) > 2 else 1000
+    """Start JupyterLab and a browser, and measure each cluster in a notebook of its own."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--clicks", type=int, default=15, help="clicks per action; a third as many on 16 nodes")
+    parser.add_argument("--memory", type=int, default=0, help="further clicks, to measure the growth of memory")
+    args = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        browser.write_notebook(folder / "work" / "en" / "board.ipynb", browser.BOARD, TRACE, TELL)
+        (folder / "work").mkdir()
         with (
             browser.serve_lab(folder / "work", folder / "settings") as server,
-            browser.open_page(folder / "chromium") as page,
+            browser.open_page(folder / "chromium", 1440, 900) as page,
         ):
-            browser.open_notebook(page, server, "en/board.ipynb")
-            browser.run_all(page)
-            page.emulate_media(reduced_motion="reduce")
-            page.wait_for_selector(".hs-diagram")
-            memory, widgets, _ = kernel(page)
-            print(f"kernel of a fresh lesson: {memory:.0f} MiB (its share of what is shared), {widgets} widgets")
-            time_clicks(page, clicks)
-            time_plots(page, min(clicks, 10))
-            grow(page, more)
+            for index, (title, (cell, target)) in enumerate(CLUSTERS.items()):
+                browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE)
+                browser.open_notebook(page, server, f"en/{index}.ipynb")
+                browser.run_all(page)
+                page.wait_for_selector(browser.PLOT)
+                print(f"{title} (target: a median of at most {target} ms)")
+                for action in ("kill", "power-off", "standby"):
+                    time_action(page, action, max(1, args.clicks // 3) if cell is LARGE else args.clicks)
+                if args.memory and cell is not LARGE:
+                    measure_growth(page, args.memory)
+                time_echo(page)
+                page.goto("about:blank")
+                browser.shut_down_kernels(server)
 
 
-def time_clicks(page: Any, clicks: int) -> None:
-    """Time the clicks and print the results."""
-    buttons = [".hasim-act-kill", ".hasim-act-undo"] * (WARM_UP + clicks)
-    found = [browser.click(page, button) for button in buttons][2 * WARM_UP :]
-    steps = kernel(page)[2][2 * WARM_UP :]
-    for title, first in (("kill", 0), ("undo", 1)):
-        taken = found[first::2]
-        report(title, [each["ms"] for each in taken], sum(each["blank"] for each in taken))
-        parts(taken, steps[first::2])
+def click_action(page: Any, action: str) -> dict[str, float]:
+    """Click Kill or an item in the menu of node1, skip the animation, and return the timings."""
+    button = ".hasim-act-kill"
+    if action != "kill":
+        page.click("[data-hasim-selection='node:node1']")
+        button = f"[data-hasim-menu-item='{action}']"
+    return browser.click(page, button, skip=True)
 
 
-def time_plots(page: Any, clicks: int) -> None:
-    """Print the time from a click to the updated plot, with animations turned off."""
-    times = []
-    for button in [".hasim-act-kill", ".hasim-act-undo"] * clicks:
-        start = browser.click(page, button)["at"]
-        end = page.wait_for_function("(plot) => document.querySelector(plot) && Date.now()", arg=browser.PLOT)
-        times.append(end.json_value() - start)
-    print(f"click to plot: median {statistics.median(times):.0f} ms of {len(times)} clicks")
+def time_action(page: Any, action: str, clicks: int) -> None:
+    """Time an action and its undo, each starting from an idle kernel and page, and print the results."""
+    timings = []
+    for index in range(2 * (WARM_UP + clicks)):
+        timings.append(browser.click(page, UNDO) if index % 2 else click_action(page, action))
+        page.wait_for_function(browser.READY)
+        page.wait_for_selector(browser.PLOT)
+    steps = browser.evaluate_in_kernel(page, f"[step[:2] for step in steps[-{2 * clicks}:]]")
+    timings = timings[2 * WARM_UP :]
+    report(action, timings[::2], steps[::2])
+    report("  undo", timings[1::2], steps[1::2])
 
 
-def parts(taken: list[dict[str, float]], steps: list[list[float]]) -> None:
-    """Print the medians of the parts of the time: before the kernel, in it, and after it."""
-    pairs = list(zip(taken, steps, strict=True))
-    before = statistics.median(begin - click["at"] for click, (begin, _) in pairs)
-    within = statistics.median(end - begin for _, (begin, end) in pairs)
-    after = statistics.median(click["at"] + click["ms"] - end for click, (_, end) in pairs)
-    print(f"  medians: to the kernel {before:.0f} ms, in it {within:.0f} ms, from it to the page {after:.0f} ms")
+def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]]) -> None:
+    """Print the median, the maximum and the medians of the three parts."""
+    rows = [
+        (click["ms"], start - click["at"], sent - start, click["at"] + click["ms"] - sent)
+        for click, (start, sent) in zip(clicks, steps, strict=True)
+    ]
+    total, before, within, after = map(statistics.median, zip(*rows, strict=True))
+    print(
+        f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)} "
+        f"(to the kernel {before:.0f}, in it {within:.0f}, to the page {after:.0f}), "
+        f"blank frames {sum(click['blank'] for click in clicks):.0f}",
+        flush=True,
+    )
 
 
-def report(title: str, milliseconds: list[float], blank: float) -> None:
-    """Print the median and the 95th percentile of the times."""
-    ordered = sorted(milliseconds)
-    high = ordered[min(len(ordered) - 1, round(0.95 * len(ordered)) - 1)]
-    middle = statistics.median(ordered)
-    clicks = f"of {len(ordered)} clicks, blank frames {blank:.0f}"
-    print(f"{title}: median {middle:.0f} ms, 95th percentile {high:.0f} ms {clicks}")
+def time_echo(page: Any) -> None:
+    """Type a line in the terminal and print the time until each character is rendered."""
+    page.locator(".hasim-tabs .lm-TabBar-tab", has_text="Terminal").click()
+    pane = page.locator(".hasim-terminal[data-hasim-mode=prompt]:has(.xterm)").first
+    pane.locator(".hasim-terminal-input").focus()
+    page.wait_for_function(browser.READY)
+    pane.locator(".hasim-terminal-screen").evaluate(WATCH_ECHO)
+    page.keyboard.type("crm resource status httpd", delay=80)
+    echo = page.evaluate("window.echo")
+    print(
+        f"  {'typing':10} median {statistics.median(echo['times']):4.0f} ms, maximum {max(echo['times']):4.0f} ms "
+        f"of {len(echo['times'])}, messages to the kernel {echo['messages']}"
+    )
 
 
-def grow(page: Any, more: int) -> None:
+def measure_growth(page: Any, clicks: int) -> None:
     """Click many times, and print how much memory, widgets and elements of the page have grown."""
-    before = (*kernel(page)[:2], *heap(page))
-    for _ in range(more // (2 * CHUNK)):
-        page.evaluate(CYCLES, [[".hasim-act-kill", ".hasim-act-undo"], CHUNK])
-    after = (*kernel(page)[:2], *heap(page))
+    before = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
+    for _ in range(clicks // (2 * CHUNK)):
+        page.evaluate(CYCLES, [[".hasim-act-kill", UNDO], CHUNK])
+    after = (*browser.evaluate_in_kernel(page, "measure_memory()"), *measure_heap(page))
     names = ("kernel MiB", "widgets", "page heap MiB", "page elements")
     grown = ", ".join(f"{name} {a:.0f} -> {b:.0f}" for name, a, b in zip(names, before, after, strict=True))
-    print(f"after {more} more clicks: {grown}")
+    print(f"  after {clicks} more clicks: {grown}")
 
 
-def kernel(page: Any) -> tuple[float, int, list[list[float]]]:
-    """The kernel's memory in MiB, its number of widgets, and its steps since the last call.
-
-    They are printed by the last cell of the notebook, which is run for this.
-    """
-    page.evaluate("""async () => {
-      const notebook = window.jupyterapp.shell.currentWidget.content;
-      notebook.activeCellIndex = notebook.widgets.length - 1;
-      await window.jupyterapp.commands.execute('notebook:run-cell');
-    }""")
-    page.wait_for_function(browser.READY)
-    page.wait_for_timeout(500)
-    _, memory, widgets, steps = page.locator(".jp-OutputArea-output", has_text="KERNEL").last.inner_text().split()
-    return float(memory), int(widgets), json.loads(steps)
-
-
-def heap(page: Any) -> tuple[float, float]:
-    """The page's JavaScript heap in MiB after a garbage collection, and its number of elements."""
+def measure_heap(page: Any) -> tuple[float, float]:
+    """Return the page's JavaScript heap in MiB after a garbage collection, and its number of elements."""
     devtools = page.context.new_cdp_session(page)
     devtools.send("HeapProfiler.collectGarbage")
     used = devtools.send("Runtime.getHeapUsage")["usedSize"] / 2**20

@@ -45,7 +45,7 @@ READY = """() => {
   return !!kernel && kernel.connectionStatus === 'connected' && kernel.status === 'idle';
 }"""
 
-CLICK = """(button) => new Promise((resolve, reject) => {
+CLICK = """([button, skip]) => new Promise((resolve, reject) => {
   const target = document.querySelector(button);
   if (!target) return reject(new Error('no button ' + button));
   if (target.disabled) return reject(new Error('the button is disabled: ' + button));
@@ -57,6 +57,7 @@ CLICK = """(button) => new Promise((resolve, reject) => {
     const stage = find(), passed = performance.now() - start;
     if (!stage?.querySelector('.hs-diagram')) blank++;
     else if (ms === null && stage.dataset.hasimAnimation !== before) ms = passed;
+    if (skip && ms !== null && stage?.dataset.hasimPlaying === 'true') stage.querySelector('.hs-view').click();
     if (ms !== null && stage?.dataset.hasimPlaying === 'false')
       return resolve({ms, blank, at: performance.timeOrigin + start});
     if (passed > 60000) return reject(new Error('the picture did not change'));
@@ -285,11 +286,11 @@ def run_cell(page: Any, cell: str, source: str = "") -> Any:
     return page.locator(".jp-Cell.jp-mod-active .jp-Cell-outputArea")
 
 
-def click(page: Any, button: str) -> dict[str, float]:
-    """Click, then wait until the cluster view has changed and stopped animating.
+def click(page: Any, button: str, *, skip: bool = False) -> dict[str, float]:
+    """Click, then wait until the cluster view has changed and stopped animating. `skip` ends the animation early.
 
     The result has "ms" (time to the first changed frame), "blank" (empty frames) and "at" (click time, epoch ms).
     """
     page.wait_for_function("(button) => document.querySelector(button)?.matches(':not(:disabled)')", arg=button)
-    timings: dict[str, float] = page.evaluate(CLICK, button)
+    timings: dict[str, float] = page.evaluate(CLICK, [button, skip])
     return timings
