@@ -1,5 +1,6 @@
 """The observable state of a Board, and the step in which every change to it runs."""
 
+import gc
 from collections.abc import Callable
 from contextlib import nullcontext
 
@@ -49,7 +50,7 @@ class ObservableBoardState(HasTraits):
         self.lang = lang
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
-        self._in_step = False
+        self._in_step = self._has_paused_gc = False
         self.is_ticking = False
         """Whether the current change comes from the running clock and not from the user."""
         self.observe(lambda _: setattr(self, "explained", ""), "selected")
@@ -99,6 +100,12 @@ class ObservableBoardState(HasTraits):
     def show_progress(self) -> None:
         """Notify the widgets that the first frame of a running step is available."""
         self.progress += 1
+        self._resume_gc()
+
+    def _resume_gc(self) -> None:
+        if self._has_paused_gc:
+            self._has_paused_gc = False
+            gc.enable()
 
     def show_outcome(self, outcome: StepOutcome) -> None:
         """Show the outcome of inputs that were applied elsewhere, for example by a cell."""
@@ -116,6 +123,9 @@ class ObservableBoardState(HasTraits):
         """
         self.outcome = StepOutcome([note] if note else [])
         was_in_step, self._in_step = self._in_step, True
+        if gc.isenabled():  # With many nodes, a full collection would delay the first frame by 150 ms.
+            self._has_paused_gc = True
+            gc.disable()
         try:
             with self.session.undo_group() if grouped else nullcontext():
                 action()
@@ -129,6 +139,7 @@ class ObservableBoardState(HasTraits):
             self.outcome.error = self.handle_error(error)
         finally:
             self._in_step = was_in_step
+            self._resume_gc()
         self.refresh()
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import time
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
@@ -17,13 +17,11 @@ from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import Step, find_last_group
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
+from hasim.views.animation.frames import build_first_frame
 from hasim.views.animation.serialize import describe_outage, serialize_view
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.static_assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
-
-SEND_DELAY = 0.002
-"""Seconds to sleep so that the kernel's I/O thread sends the first frame before the step continues."""
 
 
 class ClusterWidget(anywidget.AnyWidget):
@@ -98,8 +96,8 @@ class ClusterAnimator:
         before, new = self._find_new_steps(session)
         if new and not self._number and self._widget is not None:
             self._number = next(self._numbers)
-            self._send(session, name, build_animation(before, new, self.lang), more=True)
-            time.sleep(SEND_DELAY)
+            self._send(session, name, ClusterAnimation((build_first_frame(before, new, self.lang),)), more=True)
+            sys.stderr.flush()  # Waits for the kernel's I/O thread, which would starve while the step goes on.
 
     def show_question(self, question: str) -> None:
         """Freeze the diagram under a question. Steps taken meanwhile become part of the next animation."""
@@ -220,6 +218,7 @@ class ClusterAnimator:
         self._widget.view_data = {
             "number": self._number,
             "animation_id": self._key,
+            "from_cell": CELL.is_running,
             "session": name,
             "lang": self.lang,
             "frames": [frame.to_json(self.lang) for frame in animation.frames],

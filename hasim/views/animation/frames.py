@@ -294,6 +294,19 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary or frames[-1].text)
 
 
+def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> AnimationFrame:
+    """Build only the first frame of an animation. To save a replay, it shows the end of a short command."""
+    narrative = build_narrative(before, steps)
+    for keyframe in select_keyframes(narrative.captions)[:1]:
+        step = steps[keyframe.step]
+        world = step.world
+        if keyframe.event_count is not None and world.time - keyframe.time >= LONG_GAP_MS:
+            start = steps[keyframe.step - 1].world if keyframe.step else before
+            world = replay_snapshots(start, step.input, [keyframe.event_count]).get(keyframe.event_count, world)
+        return next(_build_frames([(keyframe, build_cluster_view(world))], narrative, lang))
+    return AnimationFrame(narrative.last)
+
+
 def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
     """Drop intermediate keyframes that would require replaying too many events."""
     kept: list[Keyframe] = []

@@ -65,7 +65,7 @@ function createCaption({ onSelect, onReplay, onDownload }) {
     element,
 
     /** List the events of a new animation. */
-    update({ frames, labels, question, animation_id: id }) {
+    update({ frames, labels, question, animation_id: id, from_cell: isFromCell }) {
       const hasEvents = !question && frames.some((frame) => frame.text);
       if (!hasEvents || list.contains(document.activeElement)) close();
       disclosure.hidden = !hasEvents;
@@ -73,7 +73,7 @@ function createCaption({ onSelect, onReplay, onDownload }) {
       markItems();
       replay.hidden = frames.length < 2;
       [toggle.textContent, replay.textContent, download.textContent] = [labels.events, labels.replay, labels.download];
-      animationId = id;
+      animationId = isFromCell ? id : ""; // changing a style sheet is slow
       hideDuplicate();
     },
 

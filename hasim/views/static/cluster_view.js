@@ -99,7 +99,7 @@ function render({ model, el }) {
 
   function markPlaying() {
     root.dataset.hasimPlaying = "true";
-    if (data.animation_id) { // hide the cell's result and the text that explains it until the animation has ended
+    if (data.from_cell) { // hide the cell's result and the text that explains it until the animation has ended
       const result = `.hasim-result[data-hasim-animation="${data.animation_id}"]`;
       spoilerStyle.textContent = `${result},.jp-Cell:has(${result})+.jp-MarkdownCell .jp-MarkdownOutput{visibility:hidden}`;
     }
@@ -164,7 +164,21 @@ function render({ model, el }) {
   resizeObserver.observe(view);
   window.addEventListener("keydown", skip, { capture: true });
   root.addEventListener("click", skip, { capture: true });
-  const onChange = () => update(false);
+
+  /** Let the browser paint the first frame of a step before the rest of the animation is measured. */
+  let paintTimer = null;
+  function onChange() {
+    if (paintTimer) return;
+    update(false);
+    if (!data.incomplete || document.hidden) return;
+    const resume = () => {
+      clearTimeout(paintTimer);
+      paintTimer = null;
+      if (!pointerListeners.signal.aborted && data !== model.get("view_data")) onChange();
+    };
+    paintTimer = setTimeout(resume, 200); // the page may be hidden before its next frame
+    requestAnimationFrame(() => setTimeout(resume));
+  }
   model.on("change:view_data", onChange);
   model.on("change:present", showPresent);
   model.on("change:scores", redraw);

@@ -304,11 +304,15 @@ function applyScale(view, diagram, { density, size }) {
   return diagram.offsetHeight <= view.clientHeight && diagram.scrollWidth <= width;
 }
 
+const getSmallest = (density, largest) => DENSITIES[density].smallest * Math.max(FONT_SIZE, 0.52 * largest);
+
 /** Apply and return the largest scale, at most `limit`, at which the diagram fits into the view. */
 function fitDiagram(view, diagram, limit, largest) {
   if (!view.clientHeight || applyScale(view, diagram, limit)) return limit;
+  const near = { ...limit, size: 0.95 * limit.size }; // usually enough for the next frame
+  if (near.size >= getSmallest(limit.density, largest) && applyScale(view, diagram, near)) return near;
   for (let { density, size: high } = limit; ; density++, high = largest) {
-    let low = DENSITIES[density].smallest * Math.max(FONT_SIZE, 0.52 * largest);
+    let low = getSmallest(density, largest);
     if (!applyScale(view, diagram, { density, size: low }) && density < DENSITIES.length - 1) continue;
     while (high - low > 0.5) {
       const size = (low + high) / 2;
@@ -322,15 +326,21 @@ function fitDiagram(view, diagram, limit, largest) {
 
 /** Return the functions that show scenes in the element `view`. During an animation, the scale only shrinks. */
 function connectDiagram(view) {
-  let scale = null, shown = "";
+  let scale = null, shown = "", viewKey = "", layoutKey = "";
   const getLargest = () => (view.closest(".hasim-large") ? Math.round(innerHeight / LINES_PER_WINDOW) : FONT_SIZE);
   const fit = (diagram) => { scale = fitDiagram(view, diagram, scale || { density: 0, size: getLargest() }, getLargest()); };
   const measureResources = () =>
     new Map([...view.querySelectorAll("[data-key]")].map((element) => [element.dataset.key, element.getBoundingClientRect()]));
 
-  /** Start again from the largest scale, and reduce it until all `scenes` fit. The next `show` must follow. */
+  /** Forget the scale if the view has another width or mode. Otherwise keep it, because each trial costs a layout. */
+  function checkView() {
+    const current = [view.clientWidth, getLargest(), view.clientHeight > 0].join();
+    if (current !== viewKey) [scale, viewKey] = [null, current];
+  }
+
+  /** Reduce the scale until all `scenes` fit. The next `show` must follow. */
   function rescale(scenes) {
-    scale = null;
+    if (scenes.length) checkView();
     for (const scene of scenes) {
       const diagram = view.appendChild(createDiagram(scene));
       diagram.classList.add("trial");
@@ -341,8 +351,11 @@ function connectDiagram(view) {
 
   /** Enlarge the diagram at rest if the frames before it have made it much smaller than it could be. */
   function enlarge(diagram) {
-    const best = fitDiagram(view, diagram, { density: 0, size: getLargest() }, getLargest());
-    if (!scale || best.density < scale.density || best.size > 1.1 * scale.size) scale = best;
+    if (!scale) return;
+    const { density, size } = scale, fits = (trial) => applyScale(view, diagram, trial);
+    const canGrow = (density > 0 && fits({ density: density - 1, size: getSmallest(density - 1, getLargest()) }))
+      || (size < getLargest() && fits({ density, size: Math.min(1.1 * size, getLargest()) }));
+    if (canGrow) scale = null;
   }
 
   /** Draw a scene. An unchanged one keeps its elements, and a changed one the focus. */
@@ -356,10 +369,14 @@ function connectDiagram(view) {
       view.replaceChildren(createDiagram(scene));
       find(focused)?.focus({ preventScroll: true });
       find(expanded)?.setAttribute("aria-expanded", "true");
-      shown = key;
+      [shown, layoutKey] = [key, ""];
     }
+    checkView();
+    const getLayoutKey = () => JSON.stringify([scale, view.clientHeight, scene.isResult]);
+    if (layoutKey === getLayoutKey()) return; // as after most ticks of the running clock
     if (scene.isResult) enlarge(view.firstChild);
     fit(view.firstChild);
+    layoutKey = getLayoutKey();
     drawWires(view.firstChild, scene.frame);
     for (const animation of view.getAnimations({ subtree: true })) if (animation instanceof CSSAnimation) animation.startTime = 0;
     animateMoves(previousBoxes);
