@@ -61,7 +61,7 @@ def serialize_countdown(countdown: Countdown | None, lang: str) -> _Json | None:
 def _group_nodes(view: ClusterView) -> list[list[str]]:
     """Group the running machines by their links, and split groups whose Corosyncs are apart for another reason."""
     nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
-    groups = []
+    groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
         first = next((nodes[name].partition for name in connected if nodes[name].partition), 0)
         rings: dict[int, list[str]] = {}

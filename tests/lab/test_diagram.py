@@ -1,4 +1,4 @@
-"""The diagram in Chromium, without Jupyter: it fits its box and stays legible."""
+"""The diagram in Chromium, without Jupyter: it fits its box, stays legible and passes axe."""
 
 from pathlib import Path
 from typing import Any
@@ -26,6 +26,8 @@ SUBJECTS = {
 
 
 def test_diagram_fits_and_names_its_subject(page: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    from axe_playwright_python.sync_playwright import Axe
+
     monkeypatch.chdir(tmp_path)
     scenes = [(run_lesson(MOMENTS[name]), words) for name, words in SUBJECTS.items()]
     scenes.append((run_large_cluster(16, 100), ("node16", "web1", "mail20")))
@@ -36,3 +38,8 @@ def test_diagram_fits_and_names_its_subject(page: Any, tmp_path: Path, monkeypat
             assert not result["outside"]
             assert result["size"] >= 8.5
         assert [word for word in words if word not in result["text"]] == []
+        for theme in ("true", "false"):
+            page.evaluate("(theme) => { document.body.dataset.jpThemeLight = theme; }", theme)
+            violations = Axe().run(page, context=".hasim-cluster-view").response["violations"]
+            serious = (item for item in violations if item["impact"] in ("serious", "critical"))
+            assert [(item["id"], node["html"]) for item in serious for node in item["nodes"]] == []

@@ -266,12 +266,12 @@ function drawWires(diagram, frame) {
   frame.devices.forEach(({ name, icon, wires }, index) => {
     const hasIdleWires = frame.devices.length === 1 || ["disk", "quorum"].includes(icon); // more would only cross each other
     const host = locate(`[data-host="${CSS.escape(name)}"]`), position = (index + 1) / (frame.devices.length + 1);
-    const fencing = !isGrid && frame.fencing.filter(({ via }) => via === name);
+    const fencing = frame.fencing.filter(({ via }) => !isGrid && via === name);
     for (const { name: node } of isOneRow ? nodes : []) { // otherwise the wires would run behind other cards
       const card = cards.get(node), from = [card.left + card.width * position, card.bottom];
       const to = [host.x + Math.sign(card.x - grid.x) * host.width / 5, host.top];
-      const operation = fencing && fencing.find(({ origin, target }) => origin === node || target === node);
-      const isTarget = fencing && fencing.some(({ target }) => target === node);
+      const operation = fencing.find(({ origin, target }) => origin === node || target === node);
+      const isTarget = fencing.some(({ target }) => target === node);
       if (operation && operation.phase !== "failed") {
         addCurve(isTarget ? [from[0], from[1] + 0.6 * em] : from, to, `fence ${operation.phase}`);
         if (isTarget) addArrowhead(from, -1);
