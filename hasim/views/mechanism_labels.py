@@ -95,6 +95,7 @@ def _serialize_votes(votes: VoteCount, lang: str) -> _Json:
         "verdict": verdict,
         "text": translate("diagram.votes", lang, total=votes.total, expected=votes.expected, needed=votes.needed),
         "note": ", ".join(filter(None, notes)),
+        "help": translate(f"diagram.rule.{votes.rule}", lang) if votes.rule else "",
     }
 
 
@@ -140,11 +141,15 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
     fencing = [item for item in mechanisms.fencing if item.target == name]
     for observer, state in mechanisms.beliefs.get(name, {}).items():
         if state == "unclean" and node.state != "unclean":
-            yield _create_fact("belief", "error", translate("diagram.belief.unclean", lang, node=observer))
+            yield _create_fact("belief", "error", translate("diagram.belief.unclean", lang, node=observer, target=name))
         elif state in MEMBER_STATES and node.state in ("off", "booting"):
-            yield _create_fact("belief", "warning", translate("diagram.belief.online", lang, node=observer))
+            yield _create_fact(
+                "belief", "warning", translate("diagram.belief.online", lang, node=observer, target=name)
+            )
         elif state == "offline" and node.state in MEMBER_STATES and not fencing:
-            yield _create_fact("belief", "warning", translate("diagram.belief.offline", lang, node=observer))
+            yield _create_fact(
+                "belief", "warning", translate("diagram.belief.offline", lang, node=observer, target=name)
+            )
     for item in fencing:
         key = ".".join(filter(None, ("diagram.fencing", item.phase, item.method)))
         text = translate(key, lang, node=item.origin, device=item.device, action=item.action)

@@ -13,6 +13,7 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.resource import Resource
+from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.views.cluster import Selection
 from hasim.views.cluster_builder import build_cluster_view
@@ -42,12 +43,16 @@ def build_score_overlay(world: World, name: str, lang: str) -> dict[str, Any]:
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
     records = _find_promotion_scores(decision, top) if top.promotable else _find_scores(decision, instances)
     online = {node.name for node in decision.cluster.nodes if node.online}
+    winners = [leaf for leaf in instances if not top.promotable or leaf.next_role is Role.PROMOTED]
+    chosen = {leaf.assigned.name for leaf in winners if leaf.assigned}
     lineage = {item.configured_id for item in top.walk()}
     constraints = list(_list_constraints(current.cib, decision, lineage, lang))
     return {
         "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
         "members": members,
-        "nodes": {node: _serialize_score(record, lang) for node, record in records.items() if node in online},
+        "nodes": {
+            node: _serialize_score(record, node in chosen, lang) for node, record in records.items() if node in online
+        },
         "constraints": constraints[:MAX_CONSTRAINTS],
         "omitted": max(0, len(constraints) - MAX_CONSTRAINTS),
         "monitors": {
@@ -84,21 +89,24 @@ def _format_signed(score: int, plus: str = "") -> str:
     return ("−" if score < 0 else plus if score else "") + ("INF" if abs(score) >= INFINITY else str(abs(score)))
 
 
-def _serialize_score(record: ScoreRecord, lang: str) -> dict[str, Any]:
+def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> dict[str, Any]:
     causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban.
         causes = [cause for cause in causes if cause.score <= -INFINITY][:1]
     terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
-    return {"total": _format_signed(record.score), "negative": record.score < 0, "terms": terms}
+    return {"total": _format_signed(record.score), "negative": record.score < 0, "chosen": chosen, "terms": terms}
 
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:
     if cause.kind is CauseKind.DEPENDENT:
         return translate("diagram.scores.dependent", lang, resource=cause.resource)
-    if cause.kind is CauseKind.COLOCATION and cause.id.startswith("#"):  # The implicit constraint of a group.
+    is_colocation = cause.kind is CauseKind.COLOCATION
+    if is_colocation and cause.id.startswith("#"):  # The implicit constraint of a group.
         return translate("diagram.scores.group", lang, resource=cause.resource)
+    if is_colocation and cause.score <= -INFINITY and cause.detail is None:
+        return translate("diagram.scores.elsewhere", lang, resource=cause.resource, id=cause.id)
     return describe_score_cause(cause, lang)
 
 

@@ -21,7 +21,7 @@ def get_labels(lang: str) -> dict[str, str]:
     keys = {name: name for name in ("region", "network", "hint", "events")}
     keys |= {"client": "visitor", "inactive": "nowhere", "replay": "again", "download": "keep"}
     labels = {name: translate(f"live.{key}", lang) for name, key in keys.items()}
-    labels |= {name: translate(f"diagram.{name}", lang) for name in ("group", "clone", "cut", "up")}
+    labels |= {name: translate(f"diagram.{name}", lang) for name in ("group", "clone", "cut", "up", "dc")}
     return labels | {
         "link": translate("diagram.link", lang, number="#"),
         "score_rule": translate("diagram.scores.rule", lang),

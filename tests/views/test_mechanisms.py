@@ -65,7 +65,7 @@ def test_token_timeout_precedes_the_new_membership() -> None:
     session.fault("power-off", node="node3")
     token = read(session).membership["node1"]
     assert token.kind == "token"
-    assert list_facts(session, "node3") == ["node1 still sees it as online"]
+    assert list_facts(session, "node3") == ["node1 still sees node3 as online"]
     session.wait(token.left / 1000 + 0.1)
     consensus = read(session).membership["node1"]
     due = session.world.time + consensus.left
@@ -82,7 +82,7 @@ def test_votes_of_each_partition() -> None:
     frame = draw(session)
     votes = [(part["nodes"], part["votes"]["own"], part["votes"]["quorate"]) for part in frame["partitions"]]
     assert votes == [(["node1", "node2"], 2, True), (["node3"], 1, False)]
-    assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that it is down"]
+    assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that node3 is down"]
     assert not frame["warning"]
 
 
@@ -178,6 +178,7 @@ def test_scores_and_constraints_of_a_resource() -> None:
     assert overlay["nodes"]["node2"] == {
         "total": "100",
         "negative": False,
+        "chosen": True,
         "terms": [["+100", "location constraint home"]],
     }
     assert {item["text"] for item in overlay["constraints"]} == {"app runs with db (INF)", "first db, then app"}

@@ -44,6 +44,8 @@ function createBox(className, ...children) {
 
 const createText = (className, text) => text && createElement("span", className, text);
 
+const addTooltip = (element, title) => Object.assign(element, { title });
+
 function createSvgElement(tag, attributes, parent) {
   const element = document.createElementNS(SVG_NAMESPACE, tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
@@ -83,7 +85,7 @@ function createResource({ id, key, kind, role, note, clone, selection, css_class
     createIcon(kind), createText("hs-id", id), createText("hs-tag", clone && `${scene.labels.clone} ${role && clone}`), createText("hs-role", role),
     createText("hs-origin", origin && `← ${origin}`), createElement("span", "hs-note", note), createCountdown(monitor));
   element.dataset.key = key;
-  element.title = id;
+  element.title = [id, origin && `← ${origin}`, note].filter(Boolean).join(" ");
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
 
@@ -107,11 +109,11 @@ const createRestriction = ({ id, note, allowed, selection }) => makeSelectable(
 const createFact = ({ icon, tone, text, countdown }) =>
   createBox(`hs-fact ${icon} ${tone}`, createIcon(icon), createBox("", createText("hs-fact-text", `${text} `), createCountdown(countdown)));
 
-function createScore({ total, negative, terms }, scene) {
+function createScore({ total, negative, chosen, terms }, scene) {
   const rows = terms.map(([value, text]) => createBox("hs-term", createElement("b", "", value), createText("", text)));
-  const heading = createBox("hs-total", createText("", scene.scores.title), createElement("b", "", total));
+  const heading = createBox("hs-total", createText("", scene.scores.title), createElement("b", "", chosen ? `✓ ${total}` : total));
   // Outdated scores keep their space, so that the cards do not change during an animation.
-  return createBox(`hs-score ${negative ? "negative" : ""} ${scene.hasScores ? "" : "outdated"}`, heading, ...rows);
+  return createBox(`hs-score ${negative ? "negative" : ""} ${chosen ? "chosen" : ""} ${scene.hasScores ? "" : "outdated"}`, heading, ...rows);
 }
 
 function createVotes(votes) {
@@ -119,7 +121,7 @@ function createVotes(votes) {
   const kinds = votes.own + votes.device + votes.missing > MAX_VOTE_MARKS ? [] : ["own", "device", "missing"];
   const marks = kinds.flatMap((kind) => Array.from({ length: votes[kind] }, () => createElement("i", kind)));
   return createBox(`hs-votes ${votes.quorate ? "quorate" : "inquorate"}`, marks.length && createBox("hs-marks", ...marks),
-    createElement("b", "", votes.verdict), createText("", votes.text), createText("hs-votes-note", votes.note));
+    createElement("b", "", votes.verdict), createText("", votes.text), votes.note && addTooltip(createText("hs-votes-note", votes.note), votes.help));
 }
 
 const listTopLevelNodes = (frame) => frame.nodes.filter((node) => !node.host);
@@ -138,7 +140,7 @@ function createNode(node, scene) {
   const partition = !isGrid && frame.partitions?.[index], score = scene.scores.nodes?.[node.name];
   const state = isGrid && ["online", "fencing"].includes(node.state) ? node.short_label : node.label;
   const header = createBox("hs-node-header", (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
-    createElement("b", "hs-name", node.name), node.dc && createElement("abbr", "hs-dc", "DC"), createText("hs-state", state));
+    createElement("b", "hs-name", node.name), node.dc && addTooltip(createElement("abbr", "hs-dc", "DC"), scene.labels.dc), createText("hs-state", state));
   const footer = createBox("hs-footer", ...(frame.facts[node.name] || []).map(createFact), createCountdown(partition?.countdown),
     createVotes(partition?.votes), score && createScore(score, scene));
   const card = createBox(`hs-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
@@ -325,6 +327,7 @@ function fitDiagram(view, diagram, limit, largest) {
 }
 
 /** Return the functions that show scenes in the element `view`. During an animation, the scale only shrinks. */
+// biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
 function connectDiagram(view) {
   let scale = null, shown = "", viewKey = "", layoutKey = "";
   const getLargest = () => (view.closest(".hasim-large") ? Math.round(innerHeight / LINES_PER_WINDOW) : FONT_SIZE);
