@@ -64,9 +64,9 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
             continue
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:
-            labels[resource.id] = resource.id, translate("film.given_up.once", lang)
+            labels[resource.id] = resource.id, translate("film.threshold.infinity", lang)
         elif resource.has_reached_threshold(node):
-            labels[resource.id] = resource.id, translate("film.given_up", lang, count=count)
+            labels[resource.id] = resource.id, translate("film.threshold", lang)
         elif count:
             labels[resource.id] = resource.id, _label_failures(resource, count, lang)
         elif constraint := resource.banned.get(node):  # Listed once for a whole group or clone.

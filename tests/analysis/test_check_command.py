@@ -58,7 +58,7 @@ def test_single_fault_fails_check_unless_in_baseline(
     assert main(["check", given, "--seconds", "0", "--baseline", str(baseline), "--format", "junit"]) == 1
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     failed = [case.get("name") for case in suite if case.find("failure") is not None]
-    assert failed == ["a and b lose each other"]
+    assert failed == ["the link between a and b fails"]
     assert suite.get("failures") == "1"
 
 

@@ -21,7 +21,7 @@ def test_three_kills_fail_over_and_each_undo_takes_one_back(board: Board) -> Non
         board.kill("httpd", "node1")
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]
     assert where(board, "httpd") == where(board, "vip") == ["node2"]
-    assert get_barred(board) == {"node1": ["httpd: given up after 3 failures"]}
+    assert get_barred(board) == {"node1": ["httpd: migration threshold reached"]}
     for count in (2, 1):
         board.undo()
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]

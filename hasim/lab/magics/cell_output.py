@@ -1,4 +1,7 @@
-"""The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook."""
+"""The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook.
+
+``caption.js`` hides a caption while the live diagram shows the same headline.
+"""
 
 from __future__ import annotations
 

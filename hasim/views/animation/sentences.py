@@ -11,7 +11,7 @@ from hasim.i18n import get_template, join_sentences, translate
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import Caption
 
-MAX_WIDTH: Final = 136
+MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""
 CJK_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9fff\uff00-\uffef])")
 """A space between two CJK characters, left by a template that expected a Latin name."""

@@ -71,5 +71,9 @@ def test_answered_prediction_saves_its_figure(journey: Journey) -> None:
     journey.page.locator(".hasim-predict-choice").first.click()
     journey.page.wait_for_selector(".hasim-predict [role=status]")
     assert "node2" in journey.page.locator("figure.hasim-result img:visible").get_attribute("alt")
+    journey.shows(".hs-headline", "moved to node2")
+    journey.page.wait_for_selector("figure.hasim-result figcaption:visible", state="detached")  # not repeated
     assert "httpd: node1 → stopped → node2;" in read_plot(journey)
-    assert "image/png" in json.loads(journey.save())["cells"][1]["outputs"][-1]["data"]
+    saved = json.loads(journey.save())["cells"][1]["outputs"][-1]["data"]
+    assert "image/png" in saved
+    assert "moved to node2" in "".join(saved["text/html"])

@@ -22,11 +22,11 @@ MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(10
             "The gateway gw went down, and node1 lost power and was fenced.",
             "ゲートウェイ gw が停止し、node1 が電源断になり、フェンシングされました。",
         ),
-        ([FAILURE], "db failed on node1 (fail count 1 of 3).", "db が node1 で故障しました（故障回数 1/3）。"),
+        ([FAILURE], "db failed on node1 (fail count 1 of 3).", "db が node1 で故障しました（フェイルカウント 1/3）。"),
         (
             [FAILURE, FENCED],
             "db failed on node1 (fail count 1 of 3), and node1 was fenced.",
-            "db が node1 で故障し（故障回数 1/3）、node1 がフェンシングされました。",
+            "db が node1 で故障し（フェイルカウント 1/3）、node1 がフェンシングされました。",
         ),
         ([MANY], "100 resources were disabled.", "100 個のリソースの停止が指示されました。"),
     ],
