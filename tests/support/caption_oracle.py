@@ -77,7 +77,9 @@ def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
         "result.stays": lambda: all(
             set(new) <= set(find_running(before).get(name, ())) for name, new in running.items()
         ),
-        "result.redundant": lambda: all(world.network.is_connected(a, b) for a, b in combinations(statuses, 2)),
+        "result.redundant": lambda: all(
+            any(link.is_connected(a, b) for link in world.network.links) for a, b in combinations(statuses, 2)
+        ),
         "joined": lambda: all(len(_find_members(world, node)) > 1 for node in nodes),
         "met": lambda: all(nodes <= _find_members(world, node) for node in nodes),
         "up": lambda: all(world.machines[node].on for node in nodes),

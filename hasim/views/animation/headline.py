@@ -79,7 +79,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
         headline = _fit_headline(causes, merged, impact, replace(narrative.context, max_names=max_names), lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
-        candidates.append(((measure_width(headline.text) > MAX_WIDTH, omitted, -essential), headline))
+        candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
     return min(candidates, key=lambda candidate: candidate[0])[1]
 
 
@@ -138,6 +138,8 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
         is_secondary = has_cause and any(map(narrative.context.is_background, caption.resources))
         if caption.priority == CAUSE:
             priority = STEP if key in (*SETTING_KEYS, "cleaned.on") else CAUSE
+        elif caption.resources and down.issuperset(caption.resources):
+            continue  # the connection to a remote node that is off
         elif key == "fenced.said" and down.issuperset(caption.nodes):
             priority = HINT
         elif key.startswith(REACTION_KEYS):
@@ -148,7 +150,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
             priority = MINOR if has_cause else CAUSE
         else:
             continue
-        if key.startswith("reset"):
+        if key.startswith(("reset", "fault.power-off", "fault.broken")):
             down.update(caption.nodes)
         has_cause = has_cause or (priority == CAUSE and key not in ("maintenance.off", "managed"))
         yield replace(caption, key=key, priority=priority)

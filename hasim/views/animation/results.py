@@ -8,11 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import combinations
 from typing import Final
 
 from hasim.i18n import translate
-from hasim.pacemaker import World, events
+from hasim.pacemaker import MutableCluster, World, events
 from hasim.pacemaker.cluster_status import read_statuses
+from hasim.pacemaker.corosync.totem import count_links, is_link_up
 from hasim.pacemaker.http_client import INTERVAL, OK, find_client_outages
 from hasim.pacemaker.records import ClientRecord
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
@@ -36,8 +38,7 @@ def list_results(narrative: Narrative) -> list[Caption]:
     results += [replace(caption, priority=DAMAGE) for caption in damage.values()]
     # Clones and fence devices are mentioned only if nothing else has changed.
     results = [caption for caption in results if caption.priority > MINOR] or results
-    link_faults = [caption.key for caption in narrative.captions if caption.key.endswith(".link")]
-    if not results and not narrative.last.cut and link_faults[-1:] in (["fault.cut.link"], ["fault.unplug.link"]):
+    if not results and _has_spare_link(narrative):
         return [Caption("result.redundant", HINT, time=narrative.last.time)]
     if not results and _has_placement_stayed(narrative):
         return [Caption("result.stays", HINT, time=narrative.last.time)]
@@ -181,6 +182,19 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
             )
         else:
             yield Caption("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
+
+
+def _has_spare_link(narrative: Narrative) -> bool:
+    """Return whether a link has failed and Corosync still reaches every node."""
+    faults = [caption.key for caption in narrative.captions if caption.key.endswith(".link")]
+    if not faults or faults[-1] not in ("fault.cut.link", "fault.unplug.link"):
+        return False
+    stage = MutableCluster(narrative.steps[-1].world)
+    nodes = [node.name for node in narrative.last.nodes if node.quorate is not None]
+    return len(nodes) > 1 and all(
+        any(is_link_up(stage, node, other, link) for link in range(count_links(stage, node)))
+        for node, other in combinations(nodes, 2)
+    )
 
 
 def _has_placement_stayed(narrative: Narrative) -> bool:

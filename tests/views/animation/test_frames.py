@@ -53,7 +53,8 @@ def test_summary_of_kill_in_japanese() -> None:
     session = Session("tutorial")
     animation = animate(session, *run_and_settle(KILL), lang="ja")
     assert re.fullmatch(
-        r"httpd が node1 で故障しました（フェイルカウント 1/3）。httpd が node1 で再起動しました（サービス停止 \d+ 秒）。",
+        r"httpd が node1 で故障しました（フェイルカウント 1/3）。"
+        r"httpd が node1 で再起動しました（サービス停止 \d+ 秒）。",
         animation.summary,
     )
     assert not [words for frame in animation.frames for words in find_english(frame.text)]

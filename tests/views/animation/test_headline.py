@@ -75,3 +75,12 @@ def test_hundred_resources_fit_into_two_lines() -> None:
     expected = "node3 lost power. 16 resources failed over to node2, and 17 resources failed over to node1."
     assert check_narration(before, steps, "en").summary == build_headline(before, steps, "en") == expected
     assert len([event for frame in check_narration(before, steps, "ja").frames for event in frame.events]) < 12
+
+
+def test_redundant_link_is_mentioned_until_both_have_failed() -> None:
+    header = {"hasim": 1, "scenario": "two-servers", "links": 2, "configure": "property stonith-enabled=false"}
+    session, cut = Session.loads(json.dumps(header) + "\n"), {"fault": "cut", "between": ["node1", "node2"]}
+    assert animate(session, cut, SETTLE).summary == (
+        "Link 0 between node1 and node2 failed. The other link keeps the nodes connected."
+    )
+    assert animate(session, cut | {"link": 1}).summary == "Link 1 between node1 and node2 failed."
