@@ -47,6 +47,7 @@ def photograph(page: Any, target: Path) -> None:
     page.evaluate(RUN_TO, LAST)
     page.wait_for_function(browser.READY)
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-node[data-node=node2] [data-key=httpd]")
+    page.wait_for_selector(browser.PLOT)
     page.evaluate(SHOW, LAST)
     page.wait_for_timeout(1500)  # for fonts and scrolling
     page.locator(".jp-NotebookPanel:visible").screenshot(path=target)
