@@ -111,7 +111,7 @@ def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
     board.controller.lecture.advance()
     board.controller.lecture.advance()
     assert "httpd failed" in board.view.cluster_widget.view_data["summary"]
-    assert "落ち" in board.view.cluster_widget.view_data["translation"]
+    assert "故障" in board.view.cluster_widget.view_data["translation"]
 
 
 def test_a_film_marks_what_runs_elsewhere_now(board: Board) -> None:
@@ -159,7 +159,7 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
     assert "fail count of httpd" in board.view.panels.open("events")._table.html
     shown = board.view.cluster_widget.view_data
     assert not shown["skip_animation"]
-    assert "httpd on node1" in shown["frames"][0]["text"]
+    assert "httpd was killed on node1" in shown["frames"][0]["text"]
     assert len(shown["frames"]) > 2
 
 
