@@ -20,7 +20,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from scripts import browser
 
-WARM_UP = 2
+WARM_UP = 1
 UNDO = ".hasim-act-undo"
 LARGE = """\
 from hasim import Session
@@ -91,7 +91,7 @@ CHUNK = 50
 def main() -> None:
     """Start JupyterLab and a browser, and measure each cluster in a notebook of its own."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--clicks", type=int, default=15, help="clicks per action; a third as many on 16 nodes")
+    parser.add_argument("--clicks", type=int, default=12, help="clicks per action; a third as many on 16 nodes")
     parser.add_argument("--memory", type=int, default=0, help="further clicks, to measure the growth of memory")
     args = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:

@@ -33,8 +33,8 @@ function render({ model, el }) {
   /** Collect what diagram.js draws for a frame. The scores only describe the last frame of a finished step. */
   function createScene(index, isResult) {
     const frame = data.frames[index], scores = model.get("scores");
-    const hasScores = !data.incomplete && index === data.frames.length - 1;
-    return { frame, labels: data.labels, moved: isResult ? data.moved : {}, scores, hasScores, hideScores, isResult };
+    const isIncomplete = data.incomplete, hasScores = !isIncomplete && index === data.frames.length - 1;
+    return { frame, labels: data.labels, moved: isResult ? data.moved : {}, scores, hasScores, hideScores, isResult, isIncomplete };
   }
 
   // Replacing an element while the pointer is down on it would lose the click, so a still frame waits for the release.

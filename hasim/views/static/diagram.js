@@ -377,10 +377,17 @@ function connectDiagram(view) {
     checkView();
     const getLayoutKey = () => JSON.stringify([scale, view.clientHeight, scene.isResult]);
     if (layoutKey === getLayoutKey()) return; // as after most ticks of the running clock
-    if (scene.isResult) enlarge(view.firstChild);
-    fit(view.firstChild);
-    layoutKey = getLayoutKey();
-    drawWires(view.firstChild, scene.frame);
+    const diagram = view.firstChild, isPreview = scene.isIncomplete && scale && view.clientHeight;
+    if (isPreview) applyScale(view, diagram, scale);
+    else {
+      if (scene.isResult) enlarge(diagram);
+      fit(diagram);
+    }
+    layoutKey = isPreview ? "" : getLayoutKey();
+    const zoom = isPreview ? Math.min(view.clientHeight / diagram.offsetHeight, view.clientWidth / diagram.scrollWidth) : 1;
+    drawWires(diagram, scene.frame);
+    // The first frame of a step does not wait for a search: a transform needs no further layout.
+    if (zoom < 1) diagram.style.transform = `scale(${zoom})`;
     for (const animation of view.getAnimations({ subtree: true })) if (animation instanceof CSSAnimation) animation.startTime = 0;
     animateMoves(previousBoxes);
   }

@@ -39,7 +39,7 @@ def test_crm_mon_notices_a_kill_in_the_other_terminal(journey: Journey) -> None:
     page.focus(node)
     wait_for_ticks(journey)
     assert journey.focused() == "node:node2"
-    page.click(node, delay=1200)  # A countdown changes the diagram while the button is down.
+    page.click(node)
     page.wait_for_selector(".hasim-menu")
     wait_for_ticks(journey)
     assert page.is_visible(".hasim-menu")

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import gc
 import subprocess
 import sys
+from typing import Any
 
 import pytest
 
@@ -14,6 +16,16 @@ from hasim.session import Session
 from hasim.views.animation.serialize import describe_outage
 from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
+
+
+def test_first_frame_of_a_long_command_does_not_show_its_end(board: Board) -> None:
+    sent: list[dict[str, Any]] = []
+    board.view.cluster_widget.observe(lambda change: sent.append(change["new"]), "view_data")
+    board.controller.run_in_terminal(lambda: print(board.session.run("node1", "crm node standby node1; sleep 60")))
+    first, complete = sent
+    assert first["incomplete"]
+    assert [frame["time"] for frame in first["frames"]] == [complete["frames"][0]["time"]]
+    assert gc.isenabled()
 
 
 def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
