@@ -369,7 +369,9 @@ function connectDiagram(view) {
     if (key !== shown || !view.querySelector(".hs-diagram")) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => view.querySelector(selector)?.dataset.hasimSelection);
       const find = (selection) => selection && view.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
-      view.replaceChildren(createDiagram(scene));
+      const created = createDiagram(scene);
+      if (scale) applyScale(view, created, scale); // before it is attached, to save a layout at the default scale
+      view.replaceChildren(created);
       find(focused)?.focus({ preventScroll: true });
       find(expanded)?.setAttribute("aria-expanded", "true");
       [shown, layoutKey] = [key, ""];
