@@ -101,9 +101,13 @@ class PaneDriver:
     def _wait_for(self, condition: str, text: str) -> None:
         from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
 
-        function = f"([pane, text]) => {{ const screen = ({READ_SCREEN})(pane); return {condition}; }}"
+        function = f"""([index, text]) => {{
+          const pane = [...document.querySelectorAll('.hasim-terminal')].filter((each) => each.offsetParent)[index];
+          const screen = pane && ({READ_SCREEN})(pane);
+          return pane && {condition};
+        }}"""
         try:
-            self.page.wait_for_function(function, arg=[self.root.element_handle(), text])
+            self.page.wait_for_function(function, arg=[self.index, text])
         except PlaywrightTimeoutError as error:
             raise AssertionError(f"{text!r} is not on the screen:\n{self.read()}") from error
 

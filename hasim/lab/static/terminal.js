@@ -240,6 +240,7 @@ class XtermScreen {
 
   editsLine = false;
   written = null; // the text on the screen, if the cursor is at its end
+  above = null; // the text above the line with the cursor
   drawn = null; // the escape sequence that would draw the current screen
 
   constructor(host, widget, Widget) {
@@ -251,7 +252,7 @@ class XtermScreen {
     widget.processMessage(Widget.Msg.AfterAttach);
     widget.processMessage(Widget.Msg.UpdateRequest);
     this.field = this.term.textarea;
-    this.term.onResize(() => { this.written = this.drawn = null; if (this.display) this.draw(this.display); });
+    this.term.onResize(() => { this.written = this.above = this.drawn = null; if (this.display) this.draw(this.display); });
     this.themeObserver = new MutationObserver(() => widget.setOption("theme", "inherit"));
     this.themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-name"] });
   }
@@ -270,12 +271,16 @@ class XtermScreen {
     if (this.isWriting) return;
     const { output, prompt, line, cursor, isFullScreen } = display, { term } = this;
     const before = expandTabs(stripControls(output + prompt + line.slice(0, cursor))), after = line.slice(cursor);
-    const frame = CLEAR_SCREEN + (isFullScreen ? HIDE_CURSOR : SHOW_CURSOR) + before + (after && SAVE_CURSOR + after + RESTORE_CURSOR);
+    const above = before.slice(0, before.lastIndexOf("\n") + 1);
+    const lastLine = before.slice(above.length) + (after && SAVE_CURSOR + after + RESTORE_CURSOR);
+    const frame = CLEAR_SCREEN + (isFullScreen ? HIDE_CURSOR : SHOW_CURSOR) + above + lastLine;
     if (frame === this.drawn) return;
-    // Redrawing everything leaves wrapping and character widths to xterm.js; only appending is cheaper.
+    // Appending text, or rewriting the last line or the screen, leaves wrapping and character widths to xterm.js.
     const isAppended = !after && !isFullScreen && this.written !== null && before.startsWith(this.written);
     const { viewportY, baseY } = term.buffer.active, keepsScroll = viewportY < baseY && isFullScreen;
-    const data = isAppended ? before.slice(this.written.length) : frame;
+    const erase = !isFullScreen && above === this.above && this.formatLineErasure();
+    const data = isAppended ? before.slice(this.written.length) : erase ? erase + lastLine : frame;
+    this.above = isFullScreen ? null : above;
     Object.assign(this, { isWriting: true, drawn: frame, written: after || isFullScreen ? null : before });
     updateLog(this.log, display);
     term.write(data, () => {
@@ -285,6 +290,14 @@ class XtermScreen {
       else if (!isAppended) term.scrollToBottom();
       this.draw(this.display);
     });
+  }
+
+  /** Return the sequence that erases the wrapped line with the cursor, or "" if its start has scrolled away. */
+  formatLineErasure() {
+    const buffer = this.term.buffer.active;
+    let row = buffer.cursorY;
+    while (row >= 0 && buffer.getLine(buffer.baseY + row).isWrapped) row -= 1;
+    return row < 0 ? "" : `\x1b[${row + 1}H\x1b[J`;
   }
 
   hasSelection() { return this.term.hasSelection(); }

@@ -120,7 +120,7 @@ def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
     page.reload()
     page.wait_for_function(browser.READY)
     right.wait_for_text("Started node1")
-    left.root.locator(".cm-content").focus()
+    left.root.locator(".cm-scroller").click()
     press(page, "ControlOrMeta+End")
     left.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
     left.type_editor_command(":q!")
