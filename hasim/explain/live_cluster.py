@@ -34,7 +34,10 @@ class PastTransition:
 
 
 def find_last_placement(records: Sequence[EventRecord], resource: str) -> PastTransition | None:
-    """Return the transition that last started, promoted or migrated a primitive, if any."""
+    """Return the transition that last started, promoted or migrated a primitive, if any.
+
+    During a network partition, the transitions of the other partitions are ignored.
+    """
     operation: EventRecord | None = None
     for record in reversed(records):
         if operation is None:
@@ -42,9 +45,13 @@ def find_last_placement(records: Sequence[EventRecord], resource: str) -> PastTr
                 continue
             if record.resource.partition(":")[0] == resource and record.operation in PLACEMENT_OPERATIONS:
                 operation = record
-        elif isinstance(record, TransitionRecord):
+        elif isinstance(record, TransitionRecord) and not _is_outside_partition(record.cib, operation.node):
             return PastTransition(operation.node, operation.time, record.time, record.cib)
     return None
+
+
+def _is_outside_partition(cib: Cib, node: str) -> bool:
+    return any(state.get("uname") == node and state.get("in_ccm") in ("false", "0") for state in cib.status.children)
 
 
 def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Iterator[PastTransition]:

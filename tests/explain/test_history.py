@@ -1,0 +1,21 @@
+"""Tests for the part of an explanation that says why a resource was started on its node."""
+
+from hasim.session import Session
+
+
+def test_start_is_attributed_to_the_partition_that_decided_it() -> None:
+    configuration = "property stonith-enabled=true\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
+    for line in (
+        "modprobe softdog; systemctl enable sbd; systemctl stop pacemaker corosync",
+        "systemctl start pacemaker",
+    ):
+        for node in session.nodes:
+            session.run(node, line)
+        session.settle()
+    session.run("node1", "crm configure property stonith-watchdog-timeout=10")
+    session.settle()
+    session.fault("unplug", node="node3")
+    session.settle()
+    assert session.running()["db"] == ["node1"]
+    assert "no quorum" not in str(session.why("db"))
