@@ -12,7 +12,7 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World, records
-from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib
 from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.steps import Step
 from hasim.tools.equivalents import changes
@@ -52,9 +52,12 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
         elif old is not None and new is not None and old.pid != new.pid:
             yield make("software.restarted", nodes=(name,))
-    old_cib, new_cib = get_current_cib(before), get_current_cib(after)
-    if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
-        yield from caption_config_changes(old_cib, new_cib, make)
+    # During a network partition, a command changes only the CIB of its own side.
+    for read_cib in (get_current_cib, partial(get_node_cib, node=action.node)):
+        old_cib, new_cib = read_cib(before), read_cib(after)
+        if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
+            yield from caption_config_changes(old_cib, new_cib, make)
+            break
 
 
 def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Caption]) -> Caption:

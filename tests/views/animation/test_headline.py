@@ -84,3 +84,13 @@ def test_redundant_link_is_mentioned_until_both_have_failed() -> None:
         "Link 0 between node1 and node2 failed. The other link keeps the nodes connected."
     )
     assert animate(session, cut | {"link": 1}).summary == "Link 1 between node1 and node2 failed."
+
+
+@pytest.mark.parametrize("node", ["node1", "node2"])
+def test_configuration_change_is_reported_in_either_partition(node: str) -> None:
+    session = Session("tutorial")
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    before = session.world
+    session.run(node, "crm configure rsc_defaults migration-threshold=5")
+    assert "migration-threshold was set to 5" in build_headline(before, session.history[-1:], "en")
