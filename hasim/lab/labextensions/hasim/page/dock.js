@@ -142,11 +142,21 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
         board.view = this.panel.content.rendermime.createRenderer(WIDGET_MIME);
         this.side.addWidget(board.view);
         const data = { [WIDGET_MIME]: { version_major: 2, version_minor: 0, model_id: board.model } };
-        void board.view.renderModel({ data, metadata: {}, trusted: true, setData() {} });
+        void board.view.renderModel({ data, metadata: {}, trusted: true, setData() {} }).then(() => this.retryFailedWidgets());
       }
       for (const [other, { view }] of this.boards) view?.setHidden(other !== key);
       this.updateTabs();
       this.reveal();
+    }
+
+    /** Render again the outputs that gave up on their widget: after a slow reload, its model arrives only with the Board's. */
+    retryFailedWidgets() {
+      for (const { outputArea } of this.panel.content.widgets ?? []) {
+        outputArea?.widgets.forEach((output, index) => {
+          const renderer = output.widgets?.at(-1), model = outputArea.model.get(index);
+          if (renderer?.mimeType === WIDGET_MIME && renderer.node.textContent.endsWith("model not found")) void renderer.renderModel(model);
+        });
+      }
     }
 
     reveal() {
