@@ -138,6 +138,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
             yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
         else:
             yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
+    has_wide_cards = len(view.nodes) <= 3  # Otherwise the partition labels suffice for a node that is merely apart.
     fencing = [item for item in mechanisms.fencing if item.target == name]
     for observer, state in mechanisms.beliefs.get(name, {}).items():
         if state == "unclean" and node.state != "unclean":
@@ -146,7 +147,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
             yield _create_fact(
                 "belief", "warning", translate("diagram.belief.online", lang, node=observer, target=name)
             )
-        elif state == "offline" and node.state in MEMBER_STATES and not fencing:
+        elif state == "offline" and node.state in MEMBER_STATES and not fencing and has_wide_cards:
             yield _create_fact(
                 "belief", "warning", translate("diagram.belief.offline", lang, node=observer, target=name)
             )
