@@ -138,11 +138,12 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[_Json]
             yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
         else:
             yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
-    has_wide_cards = len(view.nodes) <= 3  # Otherwise the partition labels suffice for a node that is merely apart.
+    has_wide_cards = len(view.nodes) <= 3  # Narrow cards only have room for brief, important beliefs.
     fencing = [item for item in mechanisms.fencing if item.target == name]
     for observer, state in mechanisms.beliefs.get(name, {}).items():
         if state == "unclean" and node.state != "unclean":
-            yield _create_fact("belief", "error", translate("diagram.belief.unclean", lang, node=observer, target=name))
+            message = "diagram.belief.unclean" if has_wide_cards else "diagram.belief.unclean.short"
+            yield _create_fact("belief", "error", translate(message, lang, node=observer, target=name))
         elif state in MEMBER_STATES and node.state in ("off", "booting"):
             yield _create_fact(
                 "belief", "warning", translate("diagram.belief.online", lang, node=observer, target=name)
