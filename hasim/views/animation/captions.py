@@ -115,7 +115,8 @@ class Caption:
         """Merge with a later caption that says the same about other resources or nodes, or return None."""
         if not self.key or self.key == "promoted" or (self.key, self.values) != (other.key, other.values):
             return None
-        if self.resources != other.resources and self.nodes != other.nodes:
+        is_link = self.key.startswith(("fault.cut", "fault.heal"))  # Its nodes are a pair, not a list.
+        if self.nodes != other.nodes and (is_link or self.resources != other.resources):
             return None
         resources, nodes = dict.fromkeys((*self.resources, *other.resources)), {*self.nodes, *other.nodes}
         return replace(other, resources=tuple(resources), nodes=tuple(sorted(nodes)))

@@ -94,3 +94,12 @@ def test_configuration_change_is_reported_in_either_partition(node: str) -> None
     before = session.world
     session.run(node, "crm configure rsc_defaults migration-threshold=5")
     assert "migration-threshold was set to 5" in build_headline(before, session.history[-1:], "en")
+
+
+def test_different_links_are_not_merged() -> None:
+    session = Session("two-servers", nodes=["node1", "node2", "node3"])
+    for node in ("node2", "node3"):
+        session.fault("cut", between=["node1", node])
+    headline = build_headline(session.initial_world, session.history, "en")
+    assert "between node1 and node2" in headline
+    assert "between node1 and node3" in headline
