@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import zlib
+from collections import deque
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -212,8 +213,20 @@ def get_current_cib(world: World | MutableCluster) -> Cib | None:
     return current or max(saved, key=lambda candidate: candidate.version, default=None)
 
 
+_LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
+
+
 def find_running(world: World) -> dict[str, list[str]]:
     """Return all configured primitives and the nodes on which each really runs, whatever the cluster believes."""
+    # The checksum of an input and its first frame ask about the same world. Worlds are not hashable.
+    running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
+    if running is None:
+        running = _find_running(world)
+        _LAST_RUNNING.append((world, running))
+    return {name: list(nodes) for name, nodes in running.items()}
+
+
+def _find_running(world: World) -> dict[str, list[str]]:
     known = get_current_cib(world)
     if known is None:
         return {}

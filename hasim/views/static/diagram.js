@@ -294,15 +294,17 @@ function drawWires(diagram, frame) {
     if (!sides.includes(-1) && sides[0] !== sides[1] && cards.get(other).top === card.top)
       addPath(`M${card.left - gap} ${card.top - 0.2 * em}V${card.bottom + 0.2 * em}`, "wall");
   }
-  diagram.prepend(layer);
+  diagram.append(layer); // prepending would restyle all siblings
 }
 
 /** Apply a density and a font size, and return whether the diagram then fits into the view. */
 function applyScale(view, diagram, { density, size }) {
   const count = diagram.querySelectorAll(".many > .hs-node").length, width = view.clientWidth;
   const rows = count <= 5 && width >= count * MIN_CARD_WIDTH ? 1 : Math.round(Math.sqrt(count * CARD_ASPECT * view.clientHeight / width)) || 1;
-  diagram.dataset.density = DENSITIES[density].name;
-  diagram.style.cssText = `font-size:${size}px;--columns:${Math.ceil(count / rows) || 1};--height:${view.clientHeight}px`;
+  const style = { "font-size": `${size}px`, "--columns": `${Math.ceil(count / rows) || 1}`, "--height": `${view.clientHeight}px`, transform: "" };
+  // Setting a value restyles the whole diagram, even if it is the same.
+  if (diagram.dataset.density !== DENSITIES[density].name) diagram.dataset.density = DENSITIES[density].name;
+  for (const [name, value] of Object.entries(style)) if (diagram.style.getPropertyValue(name) !== value) diagram.style.setProperty(name, value);
   return diagram.offsetHeight <= view.clientHeight && diagram.scrollWidth <= width;
 }
 
