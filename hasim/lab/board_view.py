@@ -13,7 +13,7 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.overflow_menu import list_overflow_items
 from hasim.lab.model.score_subject import ScoreSubject
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.notebook import get_cell_id
+from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SEARCH_KEY, handle_key
 from hasim.lab.panels.tabs import DIALOGS, BoardPanel, PanelArea
@@ -143,7 +143,7 @@ class BoardView:
     def _on_refresh(self, _: object) -> None:
         controller, lang = self.controller, self.controller.lang
         update_traits(self._note, value=render_lecture_note(controller.lecture.note))
-        update_traits(self._log, value=render_log(lang, controller.outcome, hidden=controller.hidden))
+        previous = self.cluster_widget.view_data.get("number")
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
@@ -156,6 +156,9 @@ class BoardView:
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
+        if self.cluster_widget.view_data.get("number") != previous and not controller.is_ticking:
+            wait_for_delivery()  # This step had no separate first frame.
+        update_traits(self._log, value=render_log(lang, controller.outcome, hidden=controller.hidden))
 
     def _update_scores(self) -> None:
         """Show the scores of the chosen resource, unless they would reveal a hidden result."""

@@ -1,5 +1,6 @@
 """Access to the running IPython kernel: the current cell, its outputs and the notebook's variables."""
 
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -9,6 +10,8 @@ from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
 _ipython: Any = _display  # IPython.display is untyped.
+DELIVERY_TIME = 0.03
+"""Seconds that a message typically takes from the kernel to the screen."""
 
 
 @dataclass(slots=True)
@@ -30,6 +33,12 @@ def get_parent_message() -> Mapping[str, Any]:
     """Return the front-end message that the kernel is processing, or an empty mapping."""
     shell: Any = get_ipython()
     return (shell.get_parent() if hasattr(shell, "get_parent") else None) or {}
+
+
+def wait_for_delivery() -> None:
+    """While handling a click, leave the processor to the server and the browser so that they show the update."""
+    if get_parent_message().get("msg_type") == "comm_msg":
+        time.sleep(DELIVERY_TIME)
 
 
 def get_cell_id() -> str:

@@ -103,7 +103,7 @@ function initialize({ model }) {
       item.textContent = label;
       if (disabledReason) item.append(Object.assign(document.createElement("small"), { textContent: disabledReason }));
       item.addEventListener("mouseenter", () => item.focus());
-      if (!disabledReason) item.addEventListener("click", () => { closeMenu(true); model.send({ item: key, selection }); });
+      if (!disabledReason) item.addEventListener("click", () => { model.send({ item: key, selection }); closeMenu(true); });
       box.append(item);
     }
     document.body.append(box);

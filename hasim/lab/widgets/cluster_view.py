@@ -10,7 +10,7 @@ from itertools import count
 import anywidget
 import traitlets
 
-from hasim.lab.notebook import CELL
+from hasim.lab.notebook import CELL, wait_for_delivery
 from hasim.lab.widgets.base import load_css
 from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
@@ -98,6 +98,7 @@ class ClusterAnimator:
             self._number = next(self._numbers)
             self._send(session, name, ClusterAnimation((build_first_frame(before, new, self.lang),)), more=True)
             sys.stderr.flush()  # Waits for the kernel's I/O thread, which would starve while the step goes on.
+            wait_for_delivery()
 
     def show_question(self, question: str) -> None:
         """Freeze the diagram under a question. Steps taken meanwhile become part of the next animation."""

@@ -9,7 +9,7 @@ function render({ model, el }) {
   root.setAttribute("role", "region");
   const [view, announcement] = ["hs-view", "hs-announcement"].map((name) => createElement("div", name));
   const narration = createCaption({
-    onSelect: (index) => { stop(); drawFrame(index, true, index === data.frames.length - 1); },
+    onSelect: (index) => { stop(); drawFrame(index, measureStart(), index === data.frames.length - 1); },
     onReplay: () => play(),
     onDownload: () => model.send({ download: true }),
   });
@@ -47,11 +47,11 @@ function render({ model, el }) {
       if (isDrawDeferred) setTimeout(drawDiagram); // after the click event
     }, { capture: true, signal: pointerListeners.signal });
 
-  function drawDiagram(animate = false) {
+  function drawDiagram(previousBoxes) {
     isDrawDeferred = isPressed && data.skip_animation;
     if (isDrawDeferred) return;
     if (data.placeholder) view.replaceChildren(createElement("div", "hs-placeholder", data.placeholder));
-    else diagram.show(createScene(current, isResultShown), animate && !prefersReducedMotion());
+    else diagram.show(createScene(current, isResultShown), previousBoxes);
   }
 
   /** Choose one scale for all frames. The first frame of a running step does not wait for that. */
@@ -66,14 +66,17 @@ function render({ model, el }) {
     drawDiagram();
   }
 
-  /** Draw a frame, and with `animate` move the resources there from their previous places. */
-  function drawFrame(index, animate, isResult = false) {
+  /** Return the boxes from which the resources move in the next frame. It costs no layout before the page is changed. */
+  const measureStart = () => (prefersReducedMotion() ? null : diagram.measureResources());
+
+  /** Draw a frame. `previousBoxes` is the result of `measureStart`, or null for no movement. */
+  function drawFrame(index, previousBoxes, isResult = false) {
     const frame = data.frames[index];
     current = index;
     root.dataset.hasimTime = frame.time;
     narration.show(data, index, { isResult, lastPlayed, hint: data.placeholder || isLarge() ? "" : data.labels.hint });
     isResultShown = isResult;
-    drawDiagram(animate);
+    drawDiagram(previousBoxes);
   }
 
   function stop() {
@@ -86,7 +89,7 @@ function render({ model, el }) {
 
   function advance() {
     lastPlayed = Math.max(lastPlayed, current + 1);
-    if (current < data.frames.length - 1) drawFrame(current + 1, true);
+    if (current < data.frames.length - 1) drawFrame(current + 1, measureStart());
     scheduleNextFrame();
   }
 
@@ -105,17 +108,17 @@ function render({ model, el }) {
     }
   }
 
-  function play(animate) {
+  function play(previousBoxes) {
     if (prefersReducedMotion() || data.frames.length < 2 && !data.incomplete) return showResult();
     markPlaying();
-    drawFrame(0, animate);
+    drawFrame(0, previousBoxes);
     scheduleNextFrame();
   }
 
   /** Stop the animation and draw its last frame. */
   function showResult() {
     stop();
-    drawFrame(data.frames.length - 1, false, true);
+    drawFrame(data.frames.length - 1, null, true);
   }
 
   /** Update the last frame to the time of the running clock, without touching the caption's list or the announcement. */
@@ -123,12 +126,13 @@ function render({ model, el }) {
     const { number, frame } = model.get("present") ?? {}, last = data.frames.length - 1;
     if (number !== data.number || frame.time < data.frames[last].time) return;
     Object.assign(data.frames[last], frame);
-    if (current === last && !isPlaying()) drawFrame(last, false, true);
+    if (current === last && !isPlaying()) drawFrame(last, null, true);
   }
 
   function update(isFirst) {
     const isContinuation = !isFirst && data.number === model.get("view_data").number;
     data = model.get("view_data");
+    const previousBoxes = isContinuation || data.skip_animation ? null : measureStart();
     if (!isContinuation) lastPlayed = 0;
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;
@@ -140,7 +144,7 @@ function render({ model, el }) {
     isSkipped = isSkipped && isContinuation;
     if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
     else if (isContinuation) { current = Math.min(current, data.frames.length - 1); markPlaying(); scheduleNextFrame(); }
-    else play(true);
+    else play(previousBoxes);
   }
 
   function downloadSvg({ svg }) {

@@ -363,16 +363,20 @@ function connectDiagram(view) {
     if (canGrow) scale = null;
   }
 
-  /** Draw a scene. An unchanged one keeps its elements, and a changed one the focus. */
-  function show(scene, animate) {
+  /** Draw a scene, and move the resources there from `previousBoxes`. An unchanged scene keeps its elements. */
+  function show(scene, previousBoxes) {
     const { time, clock, text, duration, events, ...picture } = scene.frame;
     const key = JSON.stringify([picture, scene.moved, scene.scores, scene.hasScores]);
-    const previousBoxes = animate ? measureResources() : new Map();
-    if (key !== shown || !view.querySelector(".hs-diagram")) {
+    const previous = view.querySelector(".hs-diagram");
+    if (key !== shown || !previous) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map((selector) => view.querySelector(selector)?.dataset.hasimSelection);
       const find = (selection) => selection && view.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
       const created = createDiagram(scene);
-      if (scale) applyScale(view, created, scale); // before it is attached, to save a layout at the default scale
+      if (previous) { // the scale is usually still right, which saves a layout
+        created.style.cssText = previous.style.cssText;
+        created.dataset.density = previous.dataset.density;
+      }
+      created.style.setProperty("--phase", `-${performance.now()}ms`); // CSS animations continue across frames
       view.replaceChildren(created);
       find(focused)?.focus({ preventScroll: true });
       find(expanded)?.setAttribute("aria-expanded", "true");
@@ -389,22 +393,22 @@ function connectDiagram(view) {
     }
     layoutKey = isPreview ? "" : getLayoutKey();
     const zoom = isPreview ? Math.min(view.clientHeight / diagram.offsetHeight, view.clientWidth / diagram.scrollWidth) : 1;
+    const moves = previousBoxes && zoom >= 1 ? findMoves(previousBoxes) : [];
     drawWires(diagram, scene.frame);
     // The first frame of a step does not wait for a search: a transform needs no further layout.
     if (zoom < 1) diagram.style.transform = `scale(${zoom})`;
-    for (const animation of view.getAnimations({ subtree: true })) if (animation instanceof CSSAnimation) animation.startTime = 0;
-    animateMoves(previousBoxes);
-  }
-
-  function animateMoves(previousBoxes) {
-    const moves = [...view.querySelectorAll("[data-key]")].flatMap((element) => {
-      const from = previousBoxes.get(element.dataset.key), to = from && element.getBoundingClientRect();
-      return from && Math.hypot(from.x - to.x, from.y - to.y) > 3 ? [[element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
-    });
     for (const [element, transform] of moves)
       element.animate([{ transform, zIndex: 5 }, { transform: "none", zIndex: 5 }], { duration: 600, easing: "ease-in-out" });
   }
 
-  return { rescale, show };
+  /** Return each resource that has moved, with the transform that puts it back. */
+  function findMoves(previousBoxes) {
+    return [...view.querySelectorAll("[data-key]")].flatMap((element) => {
+      const from = previousBoxes.get(element.dataset.key), to = from && element.getBoundingClientRect();
+      return from && Math.hypot(from.x - to.x, from.y - to.y) > 3 ? [[element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
+    });
+  }
+
+  return { measureResources, rescale, show };
 }
 
