@@ -4,6 +4,7 @@ python benchmarks/click_latency.py [--clicks N] [--memory N]
 
 Each action is timed on the tutorial and on 16 nodes with 100 resources, and undone afterwards. The time is split into
 the parts before the step starts in the kernel, until the kernel sends the first frame, and until the page draws it.
+The peer is a plain ipywidgets button that changes a label: the cost of any round trip to the kernel.
 Typing in the terminal is timed from the key press to the next rendering, and must send no message to the kernel.
 """
 
@@ -21,6 +22,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from scripts import browser
 
 WARM_UP = 1
+ACTIONS = ("kill", "power-off", "standby")
 UNDO = ".hasim-act-undo"
 LARGE = """\
 from hasim import Session
@@ -70,6 +72,21 @@ WATCH_ECHO = """(screen) => {
   kernel.anyMessage.connect((_, { direction }) => { if (direction === 'send') echo.messages++; });
 }"""
 """Records the time from each key press to the next rendering of the terminal, and counts messages to the kernel."""
+PEER = """\
+import ipywidgets
+
+peer = ipywidgets.Button(description="0").add_class("peer")
+peer.on_click(lambda _: setattr(peer, "description", str(int(peer.description) + 1)))
+peer
+"""
+CLICK_PEER = """(button) => new Promise((resolve) => {
+  const before = button.textContent, start = performance.now();
+  const look = () => button.textContent === before ? requestAnimationFrame(look) : resolve(performance.now() - start);
+  button.click();
+  requestAnimationFrame(look);
+})"""
+REACTION_TIME = 250
+"""Milliseconds before each click, as a person needs them. The page is still painting the previous change meanwhile."""
 CYCLES = """async ([buttons, times]) => {
   const film = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
   const until = (made) => new Promise((resolve) => {
@@ -102,13 +119,15 @@ def main() -> None:
             browser.open_page(folder / "chromium", 1440, 900) as page,
         ):
             for index, (title, (cell, target)) in enumerate(CLUSTERS.items()):
-                browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE)
+                browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE, PEER)
                 browser.open_notebook(page, server, f"en/{index}.ipynb")
                 browser.run_all(page)
                 page.wait_for_selector(browser.PLOT)
                 print(f"{title} (target: a median of at most {target} ms)")
-                for action in ("kill", "power-off", "standby"):
-                    time_action(page, action, max(1, args.clicks // 3) if cell is LARGE else args.clicks)
+                peer = time_peer(page, args.clicks)
+                clicks = max(1, args.clicks // 3) if cell is LARGE else args.clicks
+                times = [ms for action in ACTIONS for ms in time_action(page, action, clicks, peer)]
+                print(f"  {'all clicks':10} median {statistics.median(times):4.0f} ms")
                 if args.memory and cell is not LARGE:
                     measure_growth(page, args.memory)
                 time_echo(page)
@@ -116,37 +135,52 @@ def main() -> None:
                 browser.shut_down_kernels(server)
 
 
+def time_peer(page: Any, clicks: int) -> float:
+    """Print and return the median time of a click on the plain button."""
+    timings = []
+    for _ in range(clicks):
+        page.wait_for_timeout(REACTION_TIME)
+        timings.append(page.locator(".peer").evaluate(CLICK_PEER))
+    median: float = statistics.median(timings)
+    print(f"  {'peer':10} median {median:4.0f} ms, maximum {max(timings):4.0f} ms of {clicks}")
+    return median
+
+
 def click_action(page: Any, action: str) -> dict[str, float]:
-    """Click Kill or an item in the menu of node1, skip the animation, and return the timings."""
-    button = ".hasim-act-kill"
-    if action != "kill":
+    """Click Kill, Undo or an item in the menu of node1, skip the animation, and return the timings."""
+    button = f".hasim-act-{action}"
+    if action not in ("kill", "undo"):
         page.click("[data-hasim-selection='node:node1']")
         button = f"[data-hasim-menu-item='{action}']"
+    page.wait_for_selector(button)
+    page.wait_for_timeout(REACTION_TIME)
     return browser.click(page, button, skip=True)
 
 
-def time_action(page: Any, action: str, clicks: int) -> None:
-    """Time an action and its undo, each starting from an idle kernel and page, and print the results."""
+def time_action(page: Any, action: str, clicks: int, peer: float) -> list[float]:
+    """Time an action and its undo, each from an idle kernel and page. Print a summary and return all times."""
     timings = []
     for index in range(2 * (WARM_UP + clicks)):
-        timings.append(browser.click(page, UNDO) if index % 2 else click_action(page, action))
+        timings.append(click_action(page, "undo" if index % 2 else action))
         page.wait_for_function(browser.READY)
         page.wait_for_selector(browser.PLOT)
     steps = browser.evaluate_in_kernel(page, f"[step[:2] for step in steps[-{2 * clicks}:]]")
     timings = timings[2 * WARM_UP :]
-    report(action, timings[::2], steps[::2])
-    report("  undo", timings[1::2], steps[1::2])
+    report(action, timings[::2], steps[::2], peer)
+    report("  undo", timings[1::2], steps[1::2], peer)
+    return [timing["ms"] for timing in timings]
 
 
-def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]]) -> None:
-    """Print the median, the maximum and the medians of the three parts."""
+def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]], peer: float) -> None:
+    """Print the median, the maximum, the ratio to the peer and the medians of the three parts."""
     rows = [
         (click["ms"], start - click["at"], sent - start, click["at"] + click["ms"] - sent)
         for click, (start, sent) in zip(clicks, steps, strict=True)
     ]
     total, before, within, after = map(statistics.median, zip(*rows, strict=True))
     print(
-        f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)} "
+        f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)}, "
+        f"{total / peer:.1f} times the peer "
         f"(to the kernel {before:.0f}, in it {within:.0f}, to the page {after:.0f}), "
         f"blank frames {sum(click['blank'] for click in clicks):.0f}",
         flush=True,
