@@ -103,8 +103,9 @@ def split_wait(session: Session) -> None:
 def describe_input(step: Step, before: World, lang: str) -> str:
     """Return a command as it was typed, or a description of another input."""
     match step.input.action:
-        case RunAction(at, line):
-            text = format_prompt(before, at) + line
+        case RunAction(at, line, typed):
+            replies = (reply for reply in typed or () if isinstance(reply, str) and reply.isprintable() and reply)
+            text = format_prompt(before, at) + " ⏎ ".join([line, *replies])
         case WriteAction(at, path, _):
             text = format_prompt(before, at) + translate("panel.travel.write", lang, path=path)
         case WaitAction(seconds):
