@@ -99,6 +99,8 @@ class TerminalWait(BaseException):
         self.process: WaitingProcess | None = None
         self.filters: list[tuple[ShellHost, ShellState, Command]] = []
         """The pipeline commands that read the program's output."""
+        self.has_later_commands = False
+        """Whether other commands follow the program in its command line."""
 
 
 class TerminalInterrupt(Exception):
@@ -130,6 +132,8 @@ class Tty:
     """Whether the world changed between the first reply and the last prompt."""
     is_cleared: bool = False
     has_exited: bool = False
+    is_over_budget: bool = False
+    """Whether hasim stopped the run, typically in an endless loop."""
     _initial: list[object] = field(default_factory=list, init=False)
 
     @property

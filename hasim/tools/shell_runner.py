@@ -117,7 +117,7 @@ def run_line(stage: MutableCluster, node: str, line: str, terminal: Tty | None =
         err.append("^C\n")
         status = INTERRUPTED
         if terminal is not None:
-            terminal.screen.append("^C\n")
+            terminal.is_over_budget = True
     except TerminalInterrupt:
         status = INTERRUPTED
     except TerminalWait as wait:

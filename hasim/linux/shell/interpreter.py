@@ -95,18 +95,24 @@ class ShellInterpreter:
         if tree.background:
             raise UnsupportedSyntaxError("commands in the background (&)")
         for item in tree.items:
-            self._and_or(item, streams)
+            try:
+                self._and_or(item, streams)
+            except TerminalWait as wait:
+                wait.has_later_commands |= item is not tree.items[-1]
+                raise
         return self.state.status
 
     def _and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
-        self._pipeline(tree.first, streams)
         last = not tree.rest
-        for index, (operator, pipeline) in enumerate(tree.rest):
-            if (self.state.status == 0) == (operator == "&&"):
-                self._pipeline(pipeline, streams)
-                last = index == len(tree.rest) - 1
-            else:
-                last = False
+        try:
+            self._pipeline(tree.first, streams)
+            for index, (operator, pipeline) in enumerate(tree.rest):
+                if (self.state.status == 0) == (operator == "&&"):
+                    last = index == len(tree.rest) - 1
+                    self._pipeline(pipeline, streams)
+        except TerminalWait as wait:
+            wait.has_later_commands |= not last
+            raise
         if last and self.state.status and "errexit" in self.state.options and not self.guarded:
             raise ShellExit(self.state.status)
 

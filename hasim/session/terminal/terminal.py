@@ -243,7 +243,10 @@ class Terminal:
         history = self.session.history
         last = next((step for step in reversed(history) if id(step) in self._saved), None)
         if last is not self._last_step:
-            self._last_step, self._state = last, self._saved[id(last)][1]
+            restored = self._saved[id(last)][1]
+            if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
+                restored = replace(restored, logins=self._state.logins, job=self._state.job)
+            self._last_step, self._state = last, restored
             self._typeahead.clear()
         state = self._state
         while state.before_drop and len(history) < state.before_drop[0]:
@@ -317,6 +320,10 @@ class Terminal:
         if isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint:
             self._update(replace(state, job=waiting))
             return
+        if tty.is_over_budget:
+            state = state.with_output(translate("panel.terminal.over_budget", self.lang))
+        elif tty.wait and tty.wait.has_later_commands:
+            state = state.with_output(translate("panel.terminal.later_commands", self.lang))
         if not (job.is_resumed and waiting.checkpoint) or tty.has_side_effects:
             self._last_step = self.session.apply(_to_action(job, tty))
         world = self.session.world

@@ -274,6 +274,37 @@ def test_output_that_is_not_live_returns_to_the_prompt(terminal: Terminal, line:
     assert terminal.mode == SHELL
 
 
+@pytest.mark.parametrize(
+    ("line", "has_notice"),
+    [
+        ("ssh node2; hostname", True),
+        ("crm configure && date", True),
+        ("true && journalctl -f || date", True),
+        ("cd /tmp && ssh node2", False),
+        ("date; crm configure", False),
+        ("vi f; date", False),
+    ],
+)
+def test_commands_that_will_not_run_are_reported(terminal: Terminal, line: str, has_notice: bool) -> None:
+    terminal.submit(line)
+    terminal.cancel()
+    terminal.submit("")
+    assert terminal.text.count("Enter them separately") == has_notice
+
+
+def test_endless_loop_is_stopped_with_a_notice(terminal: Terminal) -> None:
+    output = enter(terminal, "while true; do :; done")
+    assert "ran for too long" in output
+    assert "^C" not in output
+
+
+def test_undo_leaves_the_editor_open(session: Session, terminal: Terminal) -> None:
+    terminal.submit("ssh node2\ntouch a\nvi f")
+    session.reset()
+    terminal.save("kept")
+    assert session.run("node2", "ls a; cat f").stdout == "kept\n"
+
+
 def test_ssh_and_exit(session: Session, terminal: Terminal) -> None:
     assert enter(terminal, "ssh node2\nhostname\n(exit)\nbash -c exit").count("[root@node2 ~]# ") == 3
     assert session.history[1].input.to_json() == {"at": "node2", "run": "hostname"}
