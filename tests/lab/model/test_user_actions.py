@@ -9,6 +9,7 @@ import pytest
 
 from hasim.cib import Cib, Element
 from hasim.lab.model.controller import BoardController
+from hasim.lab.model.history import describe_input
 from hasim.lab.model.user_actions import create_power_action, create_run_action
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
 from hasim.pacemaker.primitive_lookup import list_primitives
@@ -149,3 +150,9 @@ def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:
 )
 def test_a_cell_is_split_where_a_shell_would_start_a_new_command(cell: str, expected: list[str]) -> None:
     assert split_commands(cell) == expected
+
+
+def test_history_lists_the_lines_typed_in_the_crm_shell() -> None:
+    session = Session("tutorial")
+    step = session.apply({"at": "node1", "run": "crm configure", "typed": ["primitive db Dummy", "commit", "\x04"]})
+    assert describe_input(step, session.initial_world, "en").endswith("# crm configure ⏎ primitive db Dummy ⏎ commit")
