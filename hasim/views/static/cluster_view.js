@@ -97,6 +97,7 @@ function render({ model, el }) {
     clearTimeout(timer);
     if (current < data.frames.length - 1) timer = setTimeout(advance, data.frames[current].duration);
     else if (data.incomplete) timer = setTimeout(scheduleNextFrame, 200);
+    else if (diagram.getMoveTimeLeft() > 0) timer = setTimeout(showResult, diagram.getMoveTimeLeft());
     else showResult();
   }
 

@@ -33,6 +33,7 @@ const LINES_PER_WINDOW = 18; // limits the font size in large mode
 const MIN_CARD_WIDTH = 100; // px, for all nodes to stand in one row
 const CARD_ASPECT = 2;
 const MAX_VOTE_MARKS = 9;
+const MOVE_DURATION = 600; // ms
 
 const createElement = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
 
@@ -331,11 +332,13 @@ function fitDiagram(view, diagram, limit, largest) {
 /** Return the functions that show scenes in the element `view`. During an animation, the scale only shrinks. */
 // biome-ignore lint/correctness/noUnusedVariables: called by cluster_view.js
 function connectDiagram(view) {
-  let scale = null, shown = "", viewKey = "", layoutKey = "";
+  let scale = null, shown = "", viewKey = "", layoutKey = "", movesEnd = 0;
   const getLargest = () => (view.closest(".hasim-large") ? Math.round(innerHeight / LINES_PER_WINDOW) : FONT_SIZE);
   const fit = (diagram) => { scale = fitDiagram(view, diagram, scale || { density: 0, size: getLargest() }, getLargest()); };
-  const measureResources = () =>
-    new Map([...view.querySelectorAll("[data-key]")].map((element) => [element.dataset.key, element.getBoundingClientRect()]));
+  const measureResources = () => new Map([...view.querySelectorAll("[data-key]")].map((element) => {
+    const { x, y } = element.getBoundingClientRect();
+    return [element.dataset.key, { element, x, y, node: element.closest("[data-node]").dataset.node }];
+  }));
 
   /** Forget the scale if the view has another width or mode. Otherwise keep it, because each trial costs a layout. */
   function checkView() {
@@ -398,17 +401,18 @@ function connectDiagram(view) {
     // The first frame of a step does not wait for a search: a transform needs no further layout.
     if (zoom < 1) diagram.style.transform = `scale(${zoom})`;
     for (const [element, transform] of moves)
-      element.animate([{ transform, zIndex: 5 }, { transform: "none", zIndex: 5 }], { duration: 600, easing: "ease-in-out" });
+      element.animate([{ transform, zIndex: 5 }, { transform: "none", zIndex: 5 }], { duration: MOVE_DURATION, easing: "ease-in-out" });
+    if (moves.length) movesEnd = performance.now() + MOVE_DURATION;
   }
 
-  /** Return each resource that has moved, with the transform that puts it back. */
+  /** Return each resource that has moved to another node, with the transform that puts it back. */
   function findMoves(previousBoxes) {
-    return [...view.querySelectorAll("[data-key]")].flatMap((element) => {
-      const from = previousBoxes.get(element.dataset.key), to = from && element.getBoundingClientRect();
-      return from && Math.hypot(from.x - to.x, from.y - to.y) > 3 ? [[element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
+    return [...measureResources()].flatMap(([key, to]) => {
+      const from = previousBoxes.get(key);
+      return from && from.node !== to.node ? [[to.element, `translate(${from.x - to.x}px,${from.y - to.y}px)`]] : [];
     });
   }
 
-  return { measureResources, rescale, show };
+  return { measureResources, rescale, show, getMoveTimeLeft: () => movesEnd - performance.now() };
 }
 
