@@ -21,7 +21,7 @@ ROW = "padding:1px 6px;border-left:5px solid {edge};color:{ink};{mono}"
 
 
 def render_history(session: Session, lang: str, index: NotableEventIndex) -> str:
-    """Render the inputs around the current one."""
+    """Render the inputs around the current one, newest first, because the tab may only have room for a few."""
     steps = (*session.history, *session.redo_stack)
     now = len(session.history)
     first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + CONTEXT_INPUTS)
@@ -37,7 +37,7 @@ def render_history(session: Session, lang: str, index: NotableEventIndex) -> str
         rows.append(_render_row(i + 1, text, now, lang))
     end = ["<div>…</div>"] if last < len(steps) else []
     note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.travel.note", lang))}</div>'
-    body = "".join([*begin, *rows, *end, note])
+    body = "".join([*end, *reversed(rows), *begin, note])
     return f'<div class="hasim-inputs" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
 
