@@ -119,7 +119,8 @@ def _assign_levels(counts: set[int], thresholds: set[int]) -> tuple[int, dict[in
 def _set_count_axis(ax: Axes, linear_max: int, levels: Mapping[int, float], unit: float, lang: str) -> None:
     bins = max(1, min(5, int(linear_max * unit / get_font_size())))
     values = MaxNLocator(bins, integer=True).tick_values(0, linear_max) if bins > 1 else (0, linear_max)
-    ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= linear_max}
+    highest = max(0, min([linear_max, *(level - get_font_size() / unit for level in levels.values())]))
+    ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= highest}
     ticks |= {level: "INFINITY" if value >= INFINITY else str(value) for value, level in levels.items()}
     ax.set_yticks(list(ticks), list(ticks.values()))
     ax.set_ylabel(translate("plot.failcounts.axis", lang))

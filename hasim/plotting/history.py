@@ -58,7 +58,7 @@ def plot_history(
 
     Bars have the color of their node, and the current placement is written after the last bar. A bar is gray for a
     clone on several nodes, and red for any other resource that is active more than once. If the rows do not fit,
-    resources with the same history share a row, and those that changed most recently are kept.
+    resources with the same history share a row, and those that failed or changed most recently are kept.
 
     Parameters
     ----------
@@ -125,8 +125,9 @@ def _select_lanes(timeline: Timeline, capacity: int) -> list[_Lane]:
     lanes = [_Lane(names, segments) for (segments, _), names in shared.items()]
     if len(lanes) <= capacity:
         return lanes
-    recent = sorted(lanes, key=lambda lane: -lane.segments[-1].start)[: capacity - 1]
-    return [lane for lane in lanes if lane in recent]
+    failed = {row.resource for row in timeline.fail_counts if row.fail_count}
+    ranked = sorted(lanes, key=lambda lane: (failed.isdisjoint(lane.resources), -lane.segments[-1].start))
+    return [lane for lane in lanes if lane in ranked[: capacity - 1]]
 
 
 def _draw_bars(ax: Axes, timeline: Timeline, lanes: list[_Lane], lang: str) -> None:

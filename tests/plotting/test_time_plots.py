@@ -123,3 +123,16 @@ def test_promotable_clone_has_the_color_of_its_promoted_node() -> None:
     (bars,) = [bars for bars in session.plot.history().collections if bars.get_gid() == "placement"]
     first, second = map(tuple, bars.get_edgecolor())
     assert first == second
+
+
+def test_small_figure_keeps_the_failed_resource_and_separates_the_ticks() -> None:
+    lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
+    session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
+    session.run("node1", "attrd_updater -n 'fail-count-a#start_0' -U INFINITY")
+    session.settle()
+    for name in "bcd":
+        session.run("node1", f"crm resource stop {name}")
+        session.wait(5)
+    upper, lower = plot_timelines(session, figure=plt.figure(figsize=(6, 1.7))).axes
+    assert "a" in [label.get_text() for label in upper.get_yticklabels()]
+    assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "INFINITY"]
