@@ -21,6 +21,14 @@ WRAPS = f"""() => {{
   return boxes.length > 1 && boxes.every((box) => box.clientWidth > 0 && box.scrollWidth <= box.clientWidth);
 }}"""
 IS_IN_PLACE = f"Math.abs({OFFSET} + 20) < 3"
+DELAY_MODEL_POLLS = """{
+  const setTimer = window.setTimeout;
+  window.setTimeout = (callback, ms, ...rest) => {
+    const isPoll = ms === 100 && new Error().stack.includes("get_model");
+    return setTimer(callback, isPoll ? 5000 : ms, ...rest);
+  };
+}"""
+"""Makes ipywidgets miss the arrival of the widget models, as it does on a busy page."""
 
 
 def reload_and_check_place(page: Any) -> None:
@@ -48,8 +56,10 @@ def test_reload_keeps_place_outputs_and_answers(journey: Journey) -> None:
     page.dispatch_event(".jp-Notebook", "wheel")  # The notebook stops following the result.
     page.wait_for_function(f"{IS_IN_PLACE} || void ({NOTEBOOK}.outerNode.scrollTop += {OFFSET} + 20)")
 
+    page.add_init_script(DELAY_MODEL_POLLS)
     reload_and_check_place(page)
     verdict.wait_for()
+    journey.board()
     page.locator(".hasim-predict .mod-primary", has_text="node2").wait_for()
     journey.photograph("reloaded")
 

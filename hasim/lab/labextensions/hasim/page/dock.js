@@ -7,7 +7,11 @@ const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
 const MIN_SIDE_BY_SIDE_WIDTH = 900; // px; in a narrower notebook, the dock is above the text
 const MIN_FILE_BROWSER_WIDTH = 1200; // px; in a narrower notebook, the file browser is collapsed
+const RETRY_DELAY = 500; // ms
 
+const getStatus = (renderer) => (renderer.widgets.length ? "" : renderer.node.textContent); // ipywidgets reports it only as text
+const isLoading = (renderer) => getStatus(renderer).startsWith("Loading widget");
+const isModelMissing = (renderer) => getStatus(renderer).endsWith("model not found");
 const createElement = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
 
 const formatResumeCode = (enabled) => `from hasim.lab.dock import DOCK\nDOCK.resuming = ${enabled ? "True" : "False"}\ndel DOCK`;
@@ -141,22 +145,32 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (!board.view) {
         board.view = this.panel.content.rendermime.createRenderer(WIDGET_MIME);
         this.side.addWidget(board.view);
-        const data = { [WIDGET_MIME]: { version_major: 2, version_minor: 0, model_id: board.model } };
-        void board.view.renderModel({ data, metadata: {}, trusted: true, setData() {} }).then(() => this.retryFailedWidgets());
+        void this.renderBoard(board);
       }
       for (const [other, { view }] of this.boards) view?.setHidden(other !== key);
       this.updateTabs();
       this.reveal();
     }
 
-    /** Render again the outputs that gave up on their widget: after a slow reload, its model arrives only with the Board's. */
-    retryFailedWidgets() {
-      for (const { outputArea } of this.panel.content.widgets ?? []) {
-        outputArea?.widgets.forEach((output, index) => {
-          const renderer = output.widgets?.at(-1), model = outputArea.model.get(index);
-          if (renderer?.mimeType === WIDGET_MIME && renderer.node.textContent.endsWith("model not found")) void renderer.renderModel(model);
-        });
-      }
+    /** Render a Board. After a slow reload, ipywidgets may stop waiting for the models just before they arrive, so retry. */
+    async renderBoard({ view, model }) {
+      const data = { [WIDGET_MIME]: { version_major: 2, version_minor: 0, model_id: model } };
+      const render = () => view.renderModel({ data, metadata: {}, trusted: true, setData() {} });
+      await render();
+      do {
+        await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY));
+        if (view.isDisposed || this.isDisconnected) return;
+        if (isModelMissing(view)) await render();
+      } while (!view.widgets.length || this.listWidgetOutputs().some(({ renderer }) => isLoading(renderer)));
+      // All models have arrived with the Board's, so one more attempt is enough.
+      for (const { renderer, output } of this.listWidgetOutputs()) if (isModelMissing(renderer)) void renderer.renderModel(output);
+    }
+
+    /** Return the renderer and the output model of each widget in the notebook's cells. */
+    listWidgetOutputs() {
+      return (this.panel.content.widgets ?? [])
+        .flatMap(({ outputArea: area }) => (area?.widgets ?? []).map((item, index) => ({ renderer: item.widgets?.at(-1), output: area.model.get(index) })))
+        .filter(({ renderer }) => renderer?.mimeType === WIDGET_MIME && !renderer.isHidden);
     }
 
     reveal() {
