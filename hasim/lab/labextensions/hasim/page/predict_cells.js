@@ -6,7 +6,7 @@ const QUESTION = ".hasim-predict";
 const UNANSWERED = ".hasim-unanswered:not(.jupyter-widgets-disconnected)"; // without a kernel, it cannot be answered
 const CHOICE = ".hasim-predict-choice";
 const TEXT_INPUT = "textarea, select, input, [contenteditable=true], .cm-editor";
-const WIDGET_OUTPUT = "[data-mime-type='application/vnd.jupyter.widget-view+json']";
+const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const RENDER_TIMEOUT = 10_000; // ms; a question that fails to render must not block the notebook
 const MESSAGES = {
   en: {
@@ -44,7 +44,7 @@ function connectNotebook(app, panel, context) {
 
   /** Whether a cell has just run and its question, a widget, is still being rendered. */
   const isRendering = (cell) => performance.now() - executedAt.get(cell.model) < RENDER_TIMEOUT
-    && cell.node.querySelector(WIDGET_OUTPUT) !== null && cell.node.querySelector(QUESTION) === null;
+    && cell.model.outputs.get(0)?.data[WIDGET_MIME] !== undefined && cell.node.querySelector(QUESTION) === null;
 
   /** Whether a cell is waiting for an answer or is about to ask its question. */
   const isUnanswered = (cell) => cell.hasClass("hasim-predict-cell")
