@@ -34,11 +34,7 @@ def is_python(block: str) -> bool:
     return bool(re.search(r"(?m)^(from hasim|import hasim|session\.)", block))
 
 
-WITH_PYTHON = [
-    pytest.param(page, marks=[pytest.mark.slow] if page.stem == "availability" else [])
-    for page in READ
-    if any(map(is_python, blocks(page)))
-]
+WITH_PYTHON = [page for page in READ if any(map(is_python, blocks(page)))]
 
 
 @pytest.mark.parametrize("page", WITH_PYTHON, ids=lambda page: page.stem)

@@ -1,7 +1,6 @@
 """Find the faults that take a cluster down, by simulating them.
 
-`OutageSearch` is the engine of ``hasim check``. The subpackage `config_diff` compares two configurations, and
-`availability` estimates yearly downtime.
+`OutageSearch` is the engine of ``hasim check``. The subpackage `config_diff` compares two configurations.
 """
 
 from hasim.analysis.failover_table import FailoverRow

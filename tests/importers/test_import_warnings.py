@@ -16,7 +16,7 @@ MISSING = "pcs resource enable"
 
 
 @pytest.mark.parametrize(("lang", "word"), [("en", "failed"), ("ja", "失敗")])
-@pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0"], ["availability", "--years", "1"]])
+@pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0"]])
 def test_failed_commands_are_listed_on_stderr(
     command: list[str], lang: str, word: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -7,7 +7,6 @@ import sys
 
 import pytest
 
-from hasim.analysis.availability.estimate import AvailabilityEstimate
 from hasim.lab.board import Board
 from hasim.lab.libraries import LIBRARY_USE, get_plot_status
 from hasim.session import Session
@@ -22,7 +21,7 @@ def test_status_names_only_missing_library(monkeypatch: pytest.MonkeyPatch, lang
     assert "pandas" not in get_plot_status(lang)
 
 
-@pytest.mark.parametrize("cls", [Session, Board, AvailabilityEstimate])
+@pytest.mark.parametrize("cls", [Session, Board])
 def test_methods_that_return_library_objects_wait_for_download(cls: type) -> None:
     names = [
         name
