@@ -157,9 +157,13 @@ def download_pyodide(work: Path, version: str) -> Path:
     folder = work / f"pyodide-{version}"
     if not folder.exists():
         run("npm", "pack", "--silent", f"pyodide@{version}", cwd=work)
+        staging = work / "unpacking"
+        staging.mkdir(exist_ok=True)
+        # The package is flat. Debian 12's Python predates the filters that make extractall() safe.
         with tarfile.open(work / f"pyodide-{version}.tgz") as archive:
-            archive.extractall(work / "unpacking", filter="data")
-        (work / "unpacking" / "package").rename(folder)
+            for member in filter(tarfile.TarInfo.isfile, archive):
+                (staging / Path(member.name).name).write_bytes(archive.extractfile(member).read())
+        staging.rename(folder)
     return folder
 
 
