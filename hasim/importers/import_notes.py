@@ -27,6 +27,32 @@ STORAGE_FENCING: Final = re.compile(r"stonith:(fence_scsi|fence_mpath)$")
 MAX_LISTED_IDS: Final = 6
 """Ids listed per note; the rest are only counted."""
 
+INCOMPLETE_KEYS: Final = (
+    "failed",
+    "dropped",
+    "part",
+)
+"""Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
+ASSUMPTION_KEYS: Final = (
+    "nodes.guessed",
+    "nodes.status",
+    "shown",
+    "status.down",
+    "stand-in",
+    "units",
+    "attribute",
+    "tickets",
+    "dates",
+    "classes",
+    "fencing",
+    "fencing.storage",
+    "fencing.loose",
+    "sbd.disks",
+    "sbd.diskless",
+    "corosync",
+)
+"""Notes that ``hasim check`` lists as assumptions, in this order."""
+
 
 @dataclass(frozen=True, slots=True)
 class ImportNote:
