@@ -2,67 +2,209 @@
 
 from __future__ import annotations
 
-import codecs
 import errno
 import os
-from functools import reduce
-from operator import and_
+import re
+import stat
+from collections.abc import Iterable
+from contextlib import suppress
+from io import BufferedReader
 from pathlib import Path
+from typing import IO
 
-from hasim.cib.compression import DecompressionLimitError, decompress
+from hasim.cib.compression import DecompressionLimitError, compress, decompress, detect_compression
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 
 MAX_BYTES = 64 * 1024 * 1024
+"""The size limit of an input, both before and after decompression."""
+PIPE_TIMEOUT = 5.0
+"""Seconds to wait for a process to open a named pipe for writing."""
+
+_NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
+_DESCRIPTOR_PATH = re.compile(r"/dev/std(in|out|err)|/(dev|proc/\w+)/fd/\d+")
 
 
-def read_text(path: str, *, cut: bool = False) -> str:
-    """Read a text file of at most 64 MiB, or raise OSError.
+def read_text(path: str, *, cut: bool = False, regular_only: bool = False) -> str:
+    """Read a file with `read_bytes`, decode it with `decode_bytes` and normalize its line endings.
 
-    With `cut`, drop an incomplete final character, which an interrupted write can leave.
+    With `cut`, drop an incomplete final character. Raises OSError, also if the encoding is unknown.
     """
-    try:
-        text, _ = codecs.utf_8_decode(read_bytes(path), "strict", not cut)
-    except UnicodeDecodeError:
-        raise OSError(errno.EILSEQ, "not a text in UTF-8", path) from None
-    return text.replace("\r\n", "\n").replace("\r", "\n")
+    return _decode_text(read_bytes(path, regular_only=regular_only), path, cut)
 
 
-def read_bytes(path: str) -> bytes:
-    """Read a file of at most 64 MiB, decompressing it if necessary, or raise OSError."""
-    file = Path(path)
-    too_large = OSError(errno.EFBIG, f"larger than {MAX_BYTES // 2**20} MiB", path)
-    if file.is_file() and file.stat().st_size > MAX_BYTES:
-        raise too_large
+def read_stream(stream: IO[bytes], name: str) -> str:
+    """Read an open binary stream, such as standard input, in the same way as `read_text`."""
+    return _decode_text(_read_limited(stream, name), name, cut=False)
+
+
+def read_bytes(path: str, *, regular_only: bool = False) -> bytes:
+    """Read and decompress a file, pipe or device.
+
+    Parameters
+    ----------
+    path : str
+        The file name.
+    regular_only : bool, default False
+        Reject pipes and devices without opening them. Use this for files that were found in a folder.
+
+    Returns
+    -------
+    bytes
+        The content.
+
+    Raises
+    ------
+    OSError
+        If the file is unreadable, damaged or larger than `MAX_BYTES`, or is a pipe without a writer.
+    """
+    not_regular = OSError(errno.EINVAL, "not a regular file", path)
+    if regular_only and not stat.S_ISREG(os.stat(path).st_mode):
+        raise not_regular
+    # A blocking open would wait forever for the writer of a named pipe.
+    with open(path, "rb", opener=lambda name, flags: os.open(name, flags | _NONBLOCKING)) as file:
+        mode = os.fstat(file.fileno()).st_mode
+        if not stat.S_ISREG(mode):
+            if regular_only:  # It was replaced after the first check.
+                raise not_regular
+            if _NONBLOCKING:
+                _wait_for_writer(file, path, is_pipe=stat.S_ISFIFO(mode))
+        return _read_limited(file, path)
+
+
+def _wait_for_writer(file: BufferedReader, path: str, *, is_pipe: bool) -> None:
+    """Switch a file to blocking mode. Raise OSError for a pipe that no process opens for writing."""
+    from select import select
+
+    is_ready = not is_pipe or select([file], [], [], PIPE_TIMEOUT)[0]
+    os.set_blocking(file.fileno(), True)
+    if not is_ready and not file.peek(1):  # This waits for a slow writer, but returns at once if there is none.
+        raise OSError(errno.ETIMEDOUT, "no process is writing to this pipe", path)
+
+
+def _read_limited(stream: IO[bytes], name: str) -> bytes:
+    too_large = OSError(errno.EFBIG, f"larger than {MAX_BYTES // 2**20} MiB", name)
+    data = bytearray()
+    while chunk := stream.read(2**20):
+        data += chunk
+        if len(data) > MAX_BYTES:
+            raise too_large
+        if len(chunk) < 2**20:  # A terminal reports the end of input only once.
+            break
     try:
-        return decompress(file.read_bytes(), MAX_BYTES)
+        return decompress(bytes(data), MAX_BYTES)
     except DecompressionLimitError:
         raise too_large from None
     except ValueError as error:
-        raise OSError(errno.EILSEQ, f"a packed file that cannot be read: {error}", path) from None
+        raise OSError(errno.EILSEQ, f"a compressed file that cannot be read: {error}", name) from None
 
 
-def write_text(path: str, text: str, *, like: str = "") -> None:
-    """See :func:`write_bytes`."""
-    write_bytes(path, text.encode(), like=like)
-
-
-def write_bytes(path: str, data: bytes, *, like: str = "") -> None:
-    """Write a file atomically.
-
-    An existing file keeps its mode. With `like`, the permissions are limited to those of that file.
-    """
-    target = Path(path)
-    unfinished = target.with_name(f".{target.name}.{os.getpid()}.new")
-    modes = [file.stat().st_mode & 0o777 for file in (target, Path(like)) if file.is_file()]
+def _decode_text(data: bytes, name: str, cut: bool) -> str:
     try:
-        with open(os.open(unfinished, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600 if modes else 0o666), "wb") as file:
-            if modes:
-                unfinished.chmod(reduce(and_, modes))
+        return decode_bytes(data, cut=cut).replace("\r\n", "\n").replace("\r", "\n")
+    except UnknownEncodingError as error:
+        raise OSError(errno.EILSEQ, str(error), name) from None
+
+
+def check_output_path(path: str, sources: Iterable[str]) -> None:
+    """Raise FileExistsError if `path` is one of the regular files in `sources`, under any name."""
+    target = _stat_regular_file(path)
+    for source in sources:
+        if target and (status := _stat_regular_file(source)) and os.path.samestat(target, status):
+            raise FileExistsError(errno.EEXIST, f"would overwrite the input {source}; choose another name", path)
+
+
+def write_text(path: str, text: str, *, sources: Iterable[str] = ()) -> None:
+    """Write text as UTF-8; see `write_bytes`."""
+    write_bytes(path, _encode_text(text), sources=sources)
+
+
+def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = ()) -> None:
+    """Write to a file, pipe or device, following symbolic links.
+
+    A regular file is replaced atomically and keeps its mode, owner and compression. A new file is compressed if its
+    name ends in ``.bz2`` or ``.gz``.
+
+    Parameters
+    ----------
+    path : str
+        The file name.
+    data : bytes
+        The uncompressed content.
+    sources : iterable of str, optional
+        The files from which the data is derived. They are never overwritten, and other users get no access to the
+        output that they lack to one of them.
+
+    Raises
+    ------
+    OSError
+        If the file cannot be written or is one of `sources`. A regular file is then unchanged.
+    """
+    sources = list(sources)
+    check_output_path(path, sources)
+    allowed_mode = 0o777
+    for status in filter(None, map(_stat_regular_file, sources)):
+        allowed_mode &= status.st_mode | 0o700
+    try:
+        if _is_stream(path):
+            with open(path, "ab") as file:
+                file.write(data)
+        else:
+            _replace_file(Path(os.path.realpath(path)), compress(data, _choose_compression(path)), allowed_mode)
+    except OSError as error:
+        error.filename, error.filename2 = path, None  # Do not report the name of the temporary file.
+        raise
+
+
+def _is_stream(path: str) -> bool:
+    """Return whether a path must be opened instead of replaced."""
+    if _DESCRIPTOR_PATH.fullmatch(path) or path.endswith(("/", os.sep)):
+        return True
+    try:
+        return not stat.S_ISREG(os.stat(path).st_mode)
+    except FileNotFoundError:
+        return False
+
+
+def _replace_file(target: Path, data: bytes, allowed_mode: int) -> None:
+    previous = _stat_regular_file(str(target))
+    if previous and not os.access(target, os.W_OK):
+        raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
+    temporary = target.with_name(f".hasim-{os.urandom(6).hex()}.new")
+    initial_mode = 0o600 if previous else 0o666 & allowed_mode
+    try:
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, initial_mode)) as file:
+            if previous:
+                with suppress(OSError, AttributeError):  # Only root may set the owner, and Windows has none.
+                    os.chown(temporary, -1, previous.st_gid)
+                    os.chown(temporary, previous.st_uid, -1)
+                temporary.chmod(previous.st_mode & allowed_mode)
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
-        unfinished.replace(target)
+        temporary.replace(target)
     finally:
-        unfinished.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
+
+
+def _choose_compression(path: str) -> str:
+    """Return the suffix for the compression of an existing file, or else the suffix of its name."""
+    with suppress(OSError), open(path, "rb") as file:
+        if start := file.read(4):
+            return detect_compression(start)
+    return Path(path).suffix
+
+
+def _stat_regular_file(path: str) -> os.stat_result | None:
+    try:
+        status = os.stat(path)
+    except (OSError, ValueError):
+        return None
+    return status if stat.S_ISREG(status.st_mode) else None
+
+
+def _encode_text(text: str) -> bytes:
+    # A lone surrogate has no UTF-8 form. In JSON, its escape reads back as the same character.
+    return text.encode(errors="backslashreplace")
 
 
 def append_text(path: str, text: str) -> None:
@@ -70,8 +212,8 @@ def append_text(path: str, text: str) -> None:
 
     The file is not synced: the data survives the process, but not necessarily a power failure.
     """
+    data = compress(_encode_text(text), "" if _is_stream(path) else _choose_compression(path))
     with Path(path).open("ab", buffering=0) as file:
-        data = text.encode()
         if file.write(data) != len(data):
             raise OSError(errno.EIO, "only a part could be written", path)
 
@@ -111,8 +253,7 @@ class HostFiles:
 
     def append(self, path: str, text: str) -> None:
         """Add text to the end of a file."""
-        with self._path(path).open("a", encoding="utf-8") as file:
-            file.write(text)
+        append_text(str(self._path(path)), text)
 
     def exists(self, path: str) -> bool:
         """Return whether there is a file or a directory with that name."""

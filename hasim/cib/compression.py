@@ -1,47 +1,55 @@
-"""Decompresses files: the scheduler's inputs are saved as ``pe-input-9.bz2``, and reports as ``.gz``."""
+"""Compress and decompress files: the scheduler's inputs are saved as ``pe-input-9.bz2``, and reports as ``.gz``."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, Final
+from io import BytesIO
+from typing import Final
 
-_BZIP2: Final = b"BZh"
-_GZIP: Final = b"\x1f\x8b"
+_SIGNATURES: Final = {".bz2": b"BZh", ".gz": b"\x1f\x8b"}
 
 
 class DecompressionLimitError(ValueError):
     """The decompressed data is larger than allowed."""
 
 
-def decompress(data: bytes, most: int) -> bytes:
-    """Decompress the content of a bzip2 or gzip file; any other data is returned as it is.
+def detect_compression(data: bytes) -> str:
+    """Return ".bz2" or ".gz" if the data starts like such a file, or else an empty string."""
+    return next((suffix for suffix, signature in _SIGNATURES.items() if data.startswith(signature)), "")
 
-    At most `most` bytes are decompressed, because a small file can contain gigabytes. Raises TooLarge if there are
-    more, and ValueError for a damaged file.
-    """
-    if data.startswith(_BZIP2):
-        from bz2 import BZ2Decompressor
 
-        return _decompress_streams(data, most, BZ2Decompressor)
-    if data.startswith(_GZIP):
-        from zlib import MAX_WBITS, decompressobj
+def compress(data: bytes, suffix: str) -> bytes:
+    """Compress data if `suffix` is ".bz2" or ".gz", or else return it unchanged."""
+    if suffix == ".bz2":
+        import bz2
 
-        return _decompress_streams(data, most, lambda: decompressobj(MAX_WBITS | 16))
+        return bz2.compress(data)
+    if suffix == ".gz":
+        import gzip
+
+        return gzip.compress(data, mtime=0)
     return data
 
 
-def _decompress_streams(data: bytes, most: int, reader: Callable[[], Any]) -> bytes:
-    """Decompress all streams of a file, one after the other."""
-    found = b""
-    while data:
-        stream = reader()
-        try:
-            found += stream.decompress(data, most + 1 - len(found))
-        except Exception as error:  # each library has its own exceptions
-            raise ValueError(f"damaged: {error}") from None
-        if len(found) > most:
-            raise DecompressionLimitError
-        if not stream.eof:
-            raise ValueError("its end is missing")
-        data = stream.unused_data.lstrip(b"\0")
-    return found
+def decompress(data: bytes, most: int) -> bytes:
+    """Decompress the content of a bzip2 or gzip file; any other data is returned as it is.
+
+    At most `most` bytes are decompressed, because a small file can contain gigabytes. Raises DecompressionLimitError
+    if there are more, and ValueError for a damaged file.
+    """
+    suffix = detect_compression(data)
+    if not suffix:
+        return data
+    import bz2
+    import gzip
+    import zlib
+
+    try:
+        with bz2.BZ2File(BytesIO(data)) if suffix == ".bz2" else gzip.GzipFile(fileobj=BytesIO(data)) as file:
+            content = file.read(most + 1)
+    except EOFError:
+        raise ValueError("its end is missing") from None
+    except (OSError, zlib.error) as error:
+        raise ValueError(f"damaged: {error}") from None
+    if len(content) > most:
+        raise DecompressionLimitError
+    return content

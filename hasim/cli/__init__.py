@@ -17,7 +17,7 @@ from textwrap import fill
 import hasim
 from hasim.cib import CibError, Unsupported
 from hasim.cli.arguments import CommandParser
-from hasim.cli.console import CommandError, ExitStatus, print_error
+from hasim.cli.console import CommandError, ExitStatus, configure_output, print_error, report_write_errors
 
 logger = logging.getLogger(__name__)
 
@@ -61,8 +61,8 @@ def main(argv: list[str] | None = None) -> int:
     -------
     int
         The exit status: 0 on success, 3 if the input uses a feature that hasim does not simulate, 64 for invalid
-        arguments, 65 for invalid data, 66 for an unreadable file, 70 for a bug in hasim, 73 for an unwritable file
-        and 78 for an invalid CIB. The cluster tools return the same statuses as the real programs.
+        arguments, 65 for invalid data, 66 for an unreadable file, 70 for a bug in hasim, 73 for an unwritable file,
+        78 for an invalid CIB and 141 for a closed pipe. The cluster tools return the statuses of the real programs.
 
     Examples
     --------
@@ -70,18 +70,26 @@ def main(argv: list[str] | None = None) -> int:
     hasim ...
     0
     """
-    with _log_to_stderr():
-        return int(_dispatch_and_report(sys.argv[1:] if argv is None else list(argv)))
+    with _log_to_stderr(), configure_output():
+        try:
+            return int(_dispatch_and_report((sys.argv[1:] if argv is None else list(argv)) or ["help"]))
+        except OSError:  # Standard error is unusable too.
+            return ExitStatus.CANNOT_WRITE
 
 
 def _dispatch_and_report(arguments: list[str]) -> int:
     try:
-        return _dispatch(arguments)
-    except SystemExit as error:  # argparse has printed the help or the usage
-        return ExitStatus.USAGE if error.code else ExitStatus.OK
+        if sys.stdout is None:
+            raise CommandError("standard output is closed", ExitStatus.CANNOT_WRITE)
+        try:
+            status = _dispatch(arguments)
+        except SystemExit as error:  # argparse has printed the help or the usage
+            status = ExitStatus.USAGE if error.code else ExitStatus.OK
+        with report_write_errors("standard output"):
+            sys.stdout.flush()
+        return status
     except BrokenPipeError:
-        sys.stdout = open(os.devnull, "w")  # noqa: SIM115 - the interpreter flushes it at exit
-        return ExitStatus.OK
+        return ExitStatus.BROKEN_PIPE
     except KeyboardInterrupt:
         return ExitStatus.INTERRUPTED
     except Exception as error:
@@ -107,7 +115,7 @@ def _describe_error(error: Exception, command: str) -> tuple[str, ExitStatus]:
 
 
 def _dispatch(arguments: list[str]) -> int:
-    name, *rest = arguments or ["help"]
+    name, *rest = arguments
     if name in COMMANDS:
         module_name, summary = COMMANDS[name]
         command = import_module(f"{__name__}.{module_name}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Callable
 from math import isfinite
 from typing import Any
@@ -16,6 +17,9 @@ class CommandParser(argparse.ArgumentParser):
     def __init__(self, prog: str, description: str = "", epilog: str = "", **options: Any) -> None:
         formatter = argparse.RawDescriptionHelpFormatter
         super().__init__(prog, description=description, epilog=epilog, formatter_class=formatter, **options)
+
+    def _print_message(self, message: str, file: Any = None) -> None:
+        (file or sys.stderr).write(message)  # The base class ignores a closed pipe.
 
     def add_language_option(self, default: str | None = "en", default_help: str = "%(default)s") -> None:
         """Add ``--lang``."""

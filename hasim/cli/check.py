@@ -68,6 +68,6 @@ def run(args: Namespace) -> console.ExitStatus:
     for name, text in output.files.items():
         with console.report_write_errors(name):
             os.makedirs(args.save, exist_ok=True)
-            write_text(name, text, like=path)
+            write_text(name, text, sources=[args.file, path, args.baseline])
     print(console.escape_control_characters(output.text), end="")
     return console.ExitStatus.CHECK_FAILED if output.failures else console.ExitStatus.OK

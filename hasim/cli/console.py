@@ -7,9 +7,10 @@ import re
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, tzinfo
 from enum import IntEnum
+from io import TextIOWrapper
 from zoneinfo import ZoneInfo
 
 LOG_INTERVAL = 10
@@ -31,6 +32,7 @@ class ExitStatus(IntEnum):
     CANNOT_WRITE = 73
     INVALID_CIB = 78
     INTERRUPTED = 130
+    BROKEN_PIPE = 141
 
 
 class CommandError(Exception):
@@ -46,6 +48,8 @@ def report_read_errors(path: str, *invalid_data: type[Exception]) -> Iterator[No
     """Convert an `OSError`, or one of the `invalid_data` exceptions, to a `CommandError` that names the file."""
     try:
         yield
+    except BrokenPipeError:
+        raise
     except OSError as error:
         raise CommandError(f"{error.filename or path}: {error.strerror or error}", ExitStatus.NO_INPUT) from error
     except invalid_data as error:
@@ -57,8 +61,34 @@ def report_write_errors(path: str) -> Iterator[None]:
     """Convert an `OSError` to a `CommandError` that names the file."""
     try:
         yield
+    except BrokenPipeError:
+        raise
     except OSError as error:
         raise CommandError(f"{path}: {error.strerror or error}", ExitStatus.CANNOT_WRITE) from error
+
+
+@contextmanager
+def configure_output() -> Iterator[None]:
+    """Escape the characters that the encoding of the standard streams lacks, and restore the streams afterwards."""
+    streams = [stream for stream in (sys.stdout, sys.stderr) if isinstance(stream, TextIOWrapper)]
+    settings = [(stream, stream.encoding, stream.errors) for stream in streams]
+    for stream in streams:
+        stream.reconfigure(errors="backslashreplace")
+    try:
+        yield
+    finally:
+        for stream, encoding, errors in settings:
+            try:
+                stream.reconfigure(encoding=encoding, errors=errors)
+            except OSError:  # Discard what cannot be flushed, or the interpreter would report it again at exit.
+                with suppress(OSError), open(os.devnull, "wb") as null:
+                    os.dup2(null.fileno(), stream.fileno())
+
+
+def use_utf8_output() -> None:
+    """Switch redirected standard output to UTF-8 for the rest of the command. Call this before printing data."""
+    if isinstance(sys.stdout, TextIOWrapper) and not sys.stdout.isatty():
+        sys.stdout.reconfigure(encoding="utf-8", errors="backslashreplace")
 
 
 def print_error(message: str) -> None:

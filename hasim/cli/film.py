@@ -8,15 +8,14 @@ from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
-    report_write_errors,
 )
 from hasim.cli.input_files import (
     add_session_argument,
     derive_output_path,
     load_session,
 )
+from hasim.cli.output_files import check_output, write_output
 from hasim.export.animated_svg import render_animated_svg
-from hasim.host_files import write_text
 from hasim.views.animation import build_animations
 
 EXAMPLES = (
@@ -37,6 +36,8 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> ExitStatus:
     """Write the image and print its path."""
+    path = args.output or derive_output_path(args.session, ".svg")
+    check_output(path, [args.session])
     session = load_session(args.session)
     steps, lang = session.history, args.lang or session.lang
     first, last = max(args.first, 1), len(steps) if args.last is None else args.last
@@ -47,8 +48,5 @@ def run(args: Namespace) -> ExitStatus:
         raise CommandError(f"{args.session}: {problem}", ExitStatus.INVALID_DATA)
     frames = [frame for animation in animations for frame in animation.frames]
     image = render_animated_svg(frames, lang, " ".join(animation.summary for animation in animations))
-    path = args.output or derive_output_path(args.session, ".svg")
-    with report_write_errors(path):
-        write_text(path, image, like=args.session)
-    print(path)
+    write_output(path, image, [args.session])
     return ExitStatus.OK

@@ -8,8 +8,9 @@ from pathlib import Path
 
 from hasim.cli import console
 from hasim.cli.arguments import CommandParser
+from hasim.cli.output_files import check_output, write_output
 from hasim.export.incident_page import render_incident_page
-from hasim.host_files import read_bytes, write_text
+from hasim.host_files import read_bytes
 from hasim.i18n import translate
 from hasim.importers.pe_inputs import is_pe_input, read_incident
 
@@ -34,10 +35,12 @@ def run(args: Namespace) -> console.ExitStatus:
     """Write the page and print its path."""
     for path in args.paths:
         path.stat()  # Raises for a missing path, which rglob would treat as an empty folder.
-    files = [file for path in args.paths for file in sorted(path.rglob("*")) if is_pe_input(file.name)]
-    files += [path for path in args.paths if path.is_file()]
+    found = [str(file) for path in args.paths for file in sorted(path.rglob("*")) if is_pe_input(file.name)]
+    named = [str(path) for path in args.paths if not path.is_dir()]
+    check_output(args.output, found + named)
+    readers = [(name, partial(read_bytes, name, regular_only=name not in named)) for name in found + named]
     with console.show_progress("Reading") as progress:
-        incident = read_incident([(str(file), partial(read_bytes, str(file))) for file in files], args.lang, progress)
+        incident = read_incident(readers, args.lang, progress)
     for name, reason in incident.skipped:
         console.print_error(f"{name}: {reason}; it was left out")
     if not incident.transitions:
@@ -45,7 +48,5 @@ def run(args: Namespace) -> console.ExitStatus:
             f"{args.paths[0]}: {translate('incident.none', args.lang)}", console.ExitStatus.NO_INPUT
         )
     page = render_incident_page(incident, args.lang, console.get_local_timezone())
-    with console.report_write_errors(args.output):
-        write_text(args.output, page, like=str(files[0]))
-    print(args.output)
+    write_output(args.output, page, found + named)
     return console.ExitStatus.OK

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from typing import TYPE_CHECKING
 
@@ -63,4 +64,4 @@ def warn_about_mismatch(source: str, session: Session) -> None:
 
 def derive_output_path(source: str, suffix: str) -> str:
     """Return the default name of a file that is exported from a session."""
-    return ("session" if is_link(source) else source.removesuffix(".jsonl")) + suffix
+    return ("session" if is_link(source) else re.sub(r"\.jsonl(\.gz|\.bz2)?$", "", source)) + suffix

@@ -16,7 +16,7 @@ from hasim.cli.console import (
 )
 from hasim.course import notebooks
 from hasim.course.notebooks import detect_system_language, get_learner_folder
-from hasim.host_files import read_bytes, write_bytes
+from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.linux.shell_quoting import quote_command
@@ -84,7 +84,8 @@ def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
     The copy has its secrets masked and the permissions of the original. An existing file is never overwritten.
     Raises OSError, ConfigImportError or Unsupported if the configuration cannot be imported.
     """
-    data = read_bytes(str(source))
+    original = str(source)
+    data = read_bytes(original)
     sanitized = parse_config(data).dump_sanitized()
     target_folder = folder / lang / "own"
     target_folder.mkdir(parents=True, exist_ok=True)
@@ -97,10 +98,11 @@ def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
         for name in names
         if not (target_folder / name).exists() or (target_folder / name).read_bytes() == content
     )
-    write_bytes(str(copy), content, like=str(source))
+    if not (copy.exists() and copy.samefile(original)):
+        write_bytes(str(copy), content, sources=[original])
     notebook = target_folder / f"{copy.stem}.ipynb"
     if not notebook.exists():
-        notebook.write_text(json.dumps(_build_notebook(copy.name, lang), ensure_ascii=False, indent=1) + "\n", "utf-8")
+        write_text(str(notebook), json.dumps(_build_notebook(copy.name, lang), ensure_ascii=False, indent=1) + "\n")
     return notebook.relative_to(folder)
 
 

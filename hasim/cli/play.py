@@ -10,6 +10,7 @@ from hasim.cli.console import (
     ExitStatus,
     escape_control_characters,
     report_read_errors,
+    use_utf8_output,
 )
 from hasim.cli.input_files import (
     add_session_argument,
@@ -42,6 +43,7 @@ def run(args: Namespace) -> ExitStatus:
             raise
     warn_about_mismatch(args.session, session)
     if args.json:
+        use_utf8_output()
         print(json.dumps([step.to_json() for step in session.history], ensure_ascii=False))
     else:
         _print_transcript(session)

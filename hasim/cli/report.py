@@ -7,7 +7,6 @@ from argparse import Namespace
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     ExitStatus,
-    report_write_errors,
     show_progress,
 )
 from hasim.cli.input_files import (
@@ -15,8 +14,8 @@ from hasim.cli.input_files import (
     derive_output_path,
     load_session,
 )
+from hasim.cli.output_files import check_output, write_output
 from hasim.export.report import render_report
-from hasim.host_files import write_text
 
 EXAMPLES = (
     "hasim report session.jsonl",
@@ -33,11 +32,10 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> ExitStatus:
     """Write the report and print its path."""
+    path = args.output or derive_output_path(args.session, ".html")
+    check_output(path, [args.session])
     session = load_session(args.session)
     with show_progress("Writing") as progress:
         page = render_report(session, args.lang or session.lang, progress=progress)
-    path = args.output or derive_output_path(args.session, ".html")
-    with report_write_errors(path):
-        write_text(path, page, like=args.session)
-    print(path)
+    write_output(path, page, [args.session])
     return ExitStatus.OK

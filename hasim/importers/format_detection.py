@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
 from hasim.cib.compression import DecompressionLimitError, decompress
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script
@@ -81,11 +81,10 @@ def _decode_bytes(data: bytes) -> str:
         raise ConfigImportError("pdf")
     if data.startswith(_ARCHIVE_SIGNATURES):
         raise ConfigImportError("packed")
-    encoding = "utf-16" if data.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) else "utf-8"
     try:
-        return data.removeprefix(BOM_UTF8).decode(encoding)
-    except UnicodeDecodeError:
-        raise ConfigImportError("binary") from None
+        return decode_bytes(data)
+    except UnknownEncodingError:
+        raise ConfigImportError("binary" if b"\0" in data else "encoding") from None
 
 
 def detect_format(data: str | bytes) -> DetectedConfig:

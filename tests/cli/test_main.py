@@ -149,7 +149,7 @@ def test_a_file_that_is_no_text_is_named_once(
     path.write_bytes(b"\x89PNG\xff")
     monkeypatch.setenv("CIB_file", str(path))
     assert 66 == main(["crm_mon", "-1"])
-    assert f"hasim: {path}: not a text in UTF-8\n" == capsys.readouterr().err
+    assert f"hasim: {path}: not text in a known encoding; save it as UTF-8\n" == capsys.readouterr().err
 
 
 @pytest.mark.parametrize(

@@ -23,7 +23,7 @@ FORBIDDEN_MODULES = frozenset(
     }
 )
 HARMLESS = (
-    *("urllib.parse.", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
+    *("urllib.parse.", "io.BytesIO", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
     "concurrent.futures.wait",
 )

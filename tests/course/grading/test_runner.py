@@ -48,7 +48,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
         "endless": ("endless.jsonl: took more than 8 seconds of processor time",),
         "greedy": learners["greedy"].remarks,
         "hanako": (),
-        "latin": ("latin.jsonl: cannot be read: not a text in UTF-8",),
+        "latin": ("latin.jsonl: cannot be read: not text in a known encoding; save it as UTF-8",),
         "nested": ("nested.jsonl: no session: line 1 is nested too deeply",),
         "shape": learners["shape"].remarks,
     }
