@@ -5,7 +5,17 @@ Use `Session.from_config` to run a configuration, and `parse_config` to inspect 
 
 from hasim.importers.config import ImportedConfig, ImportMode, parse_config
 from hasim.importers.errors import ConfigImportError
+from hasim.importers.forecast_comparison import DifferenceReason, ForecastDifference
 from hasim.importers.import_notes import ImportNote
 from hasim.importers.scheduler_forecast import SchedulerForecast
 
-__all__ = ["ConfigImportError", "ImportMode", "ImportNote", "ImportedConfig", "SchedulerForecast", "parse_config"]
+__all__ = [
+    "ConfigImportError",
+    "DifferenceReason",
+    "ForecastDifference",
+    "ImportMode",
+    "ImportNote",
+    "ImportedConfig",
+    "SchedulerForecast",
+    "parse_config",
+]

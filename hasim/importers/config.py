@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import UTC, tzinfo
 from enum import StrEnum
+from functools import cached_property
 from typing import Final
 
 from hasim.cib import Cib, CibError, Dialect, Unsupported
@@ -16,6 +17,7 @@ from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.cib_xml import recompute_digests
 from hasim.importers.errors import ConfigImportError
+from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference, format_differences
 from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
 from hasim.importers.import_notes import (
     ImportNote,
@@ -55,7 +57,7 @@ class ImportMode(StrEnum):
     STATIC = "static"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ImportedConfig:
     """A validated configuration, as returned by `parse_config`.
 
@@ -97,6 +99,16 @@ class ImportedConfig:
     def resource_count(self) -> int:
         """The number of configured primitives."""
         return len(list_primitives(self.cib))
+
+    @cached_property
+    def differences(self) -> tuple[ForecastDifference, ...]:
+        """The nodes and resources that do not end up as the scheduler predicts; empty unless `mode` is `LIVE`.
+
+        The first access simulates the cluster for a minute and then until it settles.
+        """
+        if self.mode is not ImportMode.LIVE:
+            return ()
+        return ForecastComparison(self.cib, self.create_session().world).differences
 
     def create_session(self, lang: str = "en") -> Session:
         """Run the configuration in a new session, resuming from its status if it has one.
@@ -147,14 +159,15 @@ class ImportedConfig:
         lang : str, default "en"
             Language of the text.
         runs : bool, default True
-            Also name the agents that stubs replace in a simulation.
+            Also name the agents that stubs replace in a simulation, and list the `differences`.
 
         Returns
         -------
         list of str
             Lines of text.
         """
-        return format_warnings(self.notes, lang, runs=runs)
+        differences = format_differences(self.differences, lang) if runs else []
+        return [*format_warnings(self.notes, lang, runs=runs), *differences]
 
     def create_explainer(self, lang: str = "en", zone: tzinfo = UTC) -> CibExplainer:
         """Create an object that explains the recorded status without simulating machines.

@@ -10,7 +10,9 @@ from hasim.host_files import read_bytes
 from hasim.i18n import LANGUAGES
 from hasim.importers.config import ImportedConfig, ImportMode, parse_config
 from hasim.importers.errors import ConfigImportError
+from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.import_notes import format_warnings
+from hasim.pacemaker import World
 from hasim.session.errors import check_name
 from hasim.session.scenarios.header_validation import validate_nodes
 
@@ -29,3 +31,9 @@ def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | No
     if skipped := [note for note in config.notes if note.key in ("failed", "dropped")]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
     return config
+
+
+def warn_about_differences(config: ImportedConfig, world: World, lang: str) -> None:
+    """Warn if the newly imported `world` does not end up as the scheduler predicts."""
+    if differences := ForecastComparison(config.cib, world).differences:
+        warnings.warn("\n".join(format_differences(differences, lang)), stacklevel=3)

@@ -17,8 +17,8 @@ from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.injection import Injections, inject
 from hasim.pacemaker.simulate.transition import simulate_transition
 
-MAX_STARTUP_TRANSITIONS = 5
-"""The maximum number of transitions in which a starting cluster settles: probes, starts, promotions."""
+MAX_TRANSITIONS = 5
+"""The maximum number of transitions in which a cluster settles: probes, starts, promotions."""
 
 RolesByResource = Mapping[str, Mapping[str, str]]
 """For each primitive, its role by node."""
@@ -69,19 +69,24 @@ def has_status(cib: Cib) -> bool:
     return bool(cib.status.all("node_state"))
 
 
-def simulate_startup(cib: Cib) -> Cib:
-    """Add the status that results from starting all nodes and their resources."""
-    now = read_timestamp(cib)
+def simulate_startup(cib: Cib, now: int | None = None) -> Cib:
+    """Add the status that results from starting all nodes and their resources at `now` (epoch seconds)."""
+    now = read_timestamp(cib) if now is None else now
     names = tuple(
         node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in ("remote", "ping")
     )
     cib = inject(unpack_cluster(cib, now), Injections(quorum="1", node_up=names)).cib
-    for _ in range(MAX_STARTUP_TRANSITIONS):
+    return simulate_until_idle(cib, now).cib
+
+
+def simulate_until_idle(cib: Cib, now: int) -> WorkingSet:
+    """Simulate transitions until the scheduler changes nothing more, and return the unpacked result."""
+    for _ in range(MAX_TRANSITIONS):
         updated = _simulate_transition(cib, now)[0]
         if updated == cib:
             break
         cib = updated
-    return cib
+    return unpack_cluster(cib, now)
 
 
 def _simulate_transition(cib: Cib, now: int, *edits: CibEdit) -> tuple[Cib, TransitionSummary]:

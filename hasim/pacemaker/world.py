@@ -45,7 +45,8 @@ class World(world.World):
 
     ``stub_agents`` names the agents (such as ``ocf:heartbeat:galera``) that are replaced by a stub. ``imported_status``
     holds the status that an imported cluster started from. ``disks`` maps paths to the shared SBD disks.
-    ``setup_transitions`` records the transitions that started the scenario's resources before time 0.
+    ``setup_transitions`` records the transitions that started the scenario's resources before time 0, and the
+    operations that failed in them.
     """
 
     stacks: Mapping[str, NodeDaemonStates] = field(default_factory=dict)

@@ -234,7 +234,8 @@ class Session(VerbMixin):
         Warns
         -----
         UserWarning
-            If lines or failed commands were skipped.
+            If lines or failed commands were skipped, or if the cluster will not end up as the scheduler predicts for
+            `source`. The warning gives the reason for each difference.
 
         Examples
         --------
@@ -242,10 +243,12 @@ class Session(VerbMixin):
         >>> Session.from_config(text, nodes=["a", "b", "c"]).running()
         {'app': ['a']}
         """
-        from hasim.importers.loader import import_config
+        from hasim.importers.loader import import_config, warn_about_differences
 
         config = import_config(source, nodes, lang)
-        return cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
+        session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
+        warn_about_differences(config, session.world, lang)
+        return session
 
     @classmethod
     def from_header(cls, header: Mapping[str, Any]) -> Session:

@@ -29,7 +29,8 @@ def render_import_notes(config: ImportedConfig, lang: str) -> str:
         f"{translate(f'own.kind.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
     )
     names = [translate(f"own.column.{name}", lang) for name in ("element", "done", "means")]
-    rows = [
+    rows = [(item.kind, item.describe(lang), item.describe_reason(lang)) for item in config.differences]
+    rows += [
         (note.describe_elements(lang), note.describe_handling(lang), note.describe_consequence(lang))
         for note in config.notes
     ]

@@ -15,7 +15,7 @@ from hasim.pacemaker.agents import import_all as every_agent
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.election import put_property
-from hasim.pacemaker.records import TransitionEndRecord, TransitionRecord
+from hasim.pacemaker.records import OperationResultRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.settle import settle
 from hasim.pacemaker.unsupported import reject_unsupported
 from hasim.pacemaker.world import MutableCluster, World
@@ -127,7 +127,10 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
     settle(stage)
     stage.run_until(0)
     transitions = tuple(
-        record for record in stage.records if isinstance(record, TransitionRecord | TransitionEndRecord)
+        record
+        for record in stage.records
+        if isinstance(record, TransitionRecord | TransitionEndRecord)
+        or (isinstance(record, OperationResultRecord) and record.failed)
     )
     stage.records.clear()
     return stage.freeze(setup_transitions=transitions)

@@ -1,0 +1,304 @@
+"""Comparison of an imported cluster with the scheduler's forecast for the same file.
+
+The forecast assumes that every action succeeds and that nothing else happens. In the simulation, fenced nodes reboot,
+agents set attributes and operations fail. To find the reason for a difference, the forecast is repeated for the inputs
+of the simulated scheduler: the reason is the event between the last input that leads to the original forecast and the
+next one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import cached_property
+from typing import Final
+
+from hasim.cib import Cib
+from hasim.i18n import format_list, translate
+from hasim.importers.scheduler_forecast import read_roles, simulate_startup, simulate_until_idle
+from hasim.linux.world import EventRecord
+from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker.daemons.status_edits import put_attribute
+from hasim.pacemaker.records import FenceFailureRecord, FenceSuccessRecord, OperationResultRecord, TransitionRecord
+from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.pacemaker.settle import settle
+from hasim.session.scenarios.restore_status import unpack_recorded_status
+
+OBSERVATION_MS: Final = 60_000
+"""How long the cluster runs before it is left to settle."""
+MAX_LISTED: Final = 6
+"""Differences listed per reason; the rest are only counted."""
+
+_Key = tuple[str, str]
+"""("node", name) or ("resource", id)."""
+_State = Mapping[_Key, tuple[str, ...]]
+
+
+class DifferenceReason(StrEnum):
+    """Why a simulated cluster differs from the scheduler's forecast."""
+
+    UNEXPLAINED = "unexplained"
+    NEW_FAILURE = "new-failure"
+    NOT_SETTLED = "not-settled"
+    START_FAILURE = "start-failure"
+    FAILED_AGAIN = "failed-again"
+    FENCING_FAILED = "fencing-failed"
+    NODE_REJOINED = "node-rejoined"
+    NODE_JOINED = "node-joined"
+    NODE_LEFT = "node-left"
+    QUORUM = "quorum"
+    ATTRIBUTES = "attributes"
+    TIME = "time"
+    RESCHEDULED = "rescheduled"
+
+
+_INCONCLUSIVE: Final = (DifferenceReason.UNEXPLAINED, DifferenceReason.NEW_FAILURE, DifferenceReason.NOT_SETTLED)
+_NORMAL_STARTUP: Final = (DifferenceReason.ATTRIBUTES, DifferenceReason.RESCHEDULED)
+_Cause = tuple[DifferenceReason, tuple[str, ...]]
+
+
+@dataclass(frozen=True, slots=True)
+class ForecastDifference:
+    """A node or resource that does not end up as the scheduler predicts for the imported file.
+
+    Attributes
+    ----------
+    kind : {"node", "resource"}
+        What differs.
+    name : str
+        The name of the node or the id of the primitive.
+    forecast, simulated : tuple of str
+        For a node, ``("online",)``, ``("unclean",)`` or ``("offline",)``. For a resource, the nodes where it is active,
+        such as ``("node1 (Promoted)", "node2")``. They are equal if the resource recovered from a new failure.
+    reason : DifferenceReason
+        The event that changed the outcome.
+    causes : tuple of str
+        The nodes, attributes or operations that `reason` refers to.
+
+    Examples
+    --------
+    >>> from hasim.importers import parse_config
+    >>> config = parse_config('''property stonith-enabled=false
+    ... primitive app ocf:pacemaker:Dummy params fail_start_on=node1''')
+    >>> (difference,) = config.differences
+    >>> difference.forecast, difference.simulated, difference.causes
+    (('node1',), ('node2',), ('app_start_0@node1',))
+    """
+
+    kind: str
+    name: str
+    forecast: tuple[str, ...]
+    simulated: tuple[str, ...]
+    reason: DifferenceReason
+    causes: tuple[str, ...] = ()
+
+    @property
+    def explained(self) -> bool:
+        """Whether a real cluster is expected to differ too. If not, results of the simulation are unreliable."""
+        return self.reason not in _INCONCLUSIVE
+
+    def describe(self, lang: str = "en") -> str:
+        """Describe both states in the language `lang`."""
+        forecast, simulated = (", ".join(state) or "Stopped" for state in (self.forecast, self.simulated))
+        return translate("own.forecast.difference", lang, name=self.name, forecast=forecast, simulated=simulated)
+
+    def describe_reason(self, lang: str = "en") -> str:
+        """Describe the reason in the language `lang`."""
+        causes = list(self.causes[:MAX_LISTED])
+        if more := len(self.causes) - len(causes):
+            causes.append(translate("own.more", lang, count=more))
+        listed = ", ".join(causes) if more else format_list(causes, lang)
+        return translate(f"own.forecast.{self.reason}", lang, causes=listed)
+
+
+def format_differences(differences: Iterable[ForecastDifference], lang: str) -> list[str]:
+    """Format differences as one heading per reason, followed by indented lines."""
+    groups: dict[str, list[ForecastDifference]] = {}
+    for difference in differences:
+        groups.setdefault(difference.describe_reason(lang), []).append(difference)
+    lines = []
+    for reason, group in groups.items():
+        lines.append(translate("own.forecast.heading", lang, reason=reason))
+        lines += [f"  {difference.describe(lang)}" for difference in group[:MAX_LISTED]]
+        if rest := group[MAX_LISTED:]:
+            lines.append(f"  {translate('own.forecast.others', lang, names=', '.join(item.name for item in rest))}")
+    return lines
+
+
+@dataclass(frozen=True)
+class _Snapshot:
+    """A scheduler input at `now` (epoch seconds), which precedes the record at index `position`."""
+
+    cib: Cib
+    now: int
+    position: int
+
+    @cached_property
+    def cluster(self) -> WorkingSet:
+        return unpack_cluster(self.cib, self.now)
+
+    @cached_property
+    def forecast(self) -> _State:
+        return _read_state(simulate_until_idle(self.cib, self.now), forecast=True)
+
+
+class ForecastComparison:
+    """Runs a copy of a newly imported cluster until it settles, and compares it with the forecast for `cib`.
+
+    `world` is the settled cluster, and `settled` is False if it was still busy at the time limit.
+    """
+
+    def __init__(self, cib: Cib, initial: World) -> None:
+        stage = MutableCluster(initial)
+        stage.wait(OBSERVATION_MS)
+        self.settled = settle(stage)
+        self._records: list[EventRecord] = [*initial.setup_transitions, *stage.records]
+        self.world = stage.freeze()
+        self._known_failures = initial.imported_status.failures
+        self._resumed = unpack_recorded_status(cib, initial.start) is not None
+        if not self._resumed:
+            cib = simulate_startup(cib.with_section(cib.status.with_children(())), initial.start)
+        self._inputs = [_Snapshot(cib, initial.start, 0)]
+        self._inputs += [
+            _Snapshot(record.cib, initial.start + record.time // 1000, position)
+            for position, record in enumerate(self._records)
+            if isinstance(record, TransitionRecord)
+        ]
+        final = _find_dc_cib(self.world)
+        self._final = None if final is None else unpack_cluster(final, int(stage.now))
+
+    @cached_property
+    def differences(self) -> tuple[ForecastDifference, ...]:
+        """The differences, ordered by reason with the unexplained ones first."""
+        forecast = self._inputs[0].forecast
+        simulated = {} if self._final is None else _read_state(self._final, forecast=False)
+        causes = {
+            key: self._find_cause(key, simulated.get(key))
+            for key in sorted({*forecast, *simulated})
+            if forecast.get(key) != simulated.get(key)
+        }
+        for record in self._list_failures(self._records):
+            if not self._is_known(record):
+                causes[("resource", record.resource.partition(":")[0])] = self._explain_failures([record])
+        differences = [
+            ForecastDifference(*key, _get_value(forecast, key), _get_value(simulated, key), reason, names)
+            for key, (reason, names) in causes.items()
+            # A file without a status has no attributes or placement that the simulation could contradict.
+            if self._resumed or reason not in _NORMAL_STARTUP
+        ]
+        return tuple(sorted(differences, key=lambda difference: list(DifferenceReason).index(difference.reason)))
+
+    def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
+        """Bisect the scheduler inputs for the event after which the forecast for `key` changed."""
+        inputs, expected = self._inputs, self._inputs[0].forecast.get(key)
+        low, high = 0, len(inputs) - 1
+        if inputs[high].forecast.get(key) != simulated:
+            return self._explain_unfinished()
+        while high - low > 1:
+            middle = (low + high) // 2
+            low, high = (middle, high) if inputs[middle].forecast.get(key) == expected else (low, middle)
+        return self._explain_change(key, inputs[low], inputs[high])
+
+    def _explain_unfinished(self) -> _Cause:
+        """Explain why the cluster did not carry out the last decision of its scheduler."""
+        records = self._records[self._inputs[-1].position :]
+        if targets := sorted({record.target for record in self._records if isinstance(record, FenceFailureRecord)}):
+            return DifferenceReason.FENCING_FAILED, tuple(targets)
+        if failures := self._list_failures(records if self.settled else self._records):
+            return self._explain_failures(failures)
+        return DifferenceReason.UNEXPLAINED if self.settled else DifferenceReason.NOT_SETTLED, ()
+
+    def _explain_change(self, key: _Key, before: _Snapshot, after: _Snapshot) -> _Cause:
+        """Explain why two consecutive scheduler inputs lead to different forecasts for `key`."""
+        if failures := self._list_failures(self._records[before.position : after.position]):
+            return self._explain_failures(failures)
+        if membership := self._explain_membership(before, after):
+            return membership
+        if before.cluster.quorate != after.cluster.quorate:
+            return DifferenceReason.QUORUM, ()
+        expected = before.forecast.get(key)
+        if changes := list(_iter_attribute_changes(before.cluster, after.cluster)):
+            status = after.cib.status
+            for node_id, name, value in changes:
+                status = put_attribute(status, node_id, name, value)
+            if _Snapshot(after.cib.with_section(status), after.now, 0).forecast.get(key) != after.forecast.get(key):
+                return DifferenceReason.ATTRIBUTES, tuple(sorted({name for _, name, _ in changes}))
+        if _Snapshot(after.cib, before.now, 0).forecast.get(key) == expected:
+            return DifferenceReason.TIME, ()
+        if before is self._inputs[0] and self._resumed:
+            return DifferenceReason.UNEXPLAINED, ()
+        return DifferenceReason.RESCHEDULED, ()
+
+    def _explain_membership(self, before: _Snapshot, after: _Snapshot) -> _Cause | None:
+        """Return the nodes that joined or left against the earlier forecast, if there are any."""
+        fenced = {record.target for record in self._records[: after.position] if isinstance(record, FenceSuccessRecord)}
+        joined, left = [], []
+        for node in after.cluster.nodes:
+            old, key = before.cluster.node(node.name), ("node", node.name)
+            if node.is_remote or old is None:
+                continue  # Their state follows from the placement of resources.
+            was_up, is_up = (snapshot.forecast.get(key) == ("online",) for snapshot in (before, after))
+            if is_up and (not was_up or (old.pending and not node.pending)):
+                joined.append(node.name)
+            elif was_up and not is_up:
+                left.append(node.name)
+        if rejoined := tuple(name for name in joined if name in fenced):
+            return DifferenceReason.NODE_REJOINED, rejoined
+        if joined:
+            return DifferenceReason.NODE_JOINED, tuple(joined)
+        if left:
+            is_restoration = before is self._inputs[0]
+            return DifferenceReason.UNEXPLAINED if is_restoration else DifferenceReason.NODE_LEFT, tuple(left)
+        return None
+
+    def _list_failures(self, records: Iterable[EventRecord]) -> list[OperationResultRecord]:
+        return [record for record in records if isinstance(record, OperationResultRecord) and record.failed]
+
+    def _is_known(self, record: OperationResultRecord) -> bool:
+        """Return whether the file records a failure of the same resource."""
+        return any(resource == record.resource for _, resource, _ in self._known_failures)
+
+    def _explain_failures(self, records: list[OperationResultRecord]) -> _Cause:
+        new = [record for record in records if not self._is_known(record)]
+        names = {f"{item.resource}_{item.operation}_{item.interval}@{item.node}" for item in new or records}
+        if not new:
+            return DifferenceReason.FAILED_AGAIN, tuple(sorted(names))
+        return DifferenceReason.NEW_FAILURE if self._resumed else DifferenceReason.START_FAILURE, tuple(sorted(names))
+
+
+def _find_dc_cib(world: World) -> Cib | None:
+    """Return the CIB of the first DC, or None if there is none."""
+    stacks = world.stacks.items()
+    return next((stack.cib for name, stack in stacks if stack.controller and stack.controller.dc == name), None)
+
+
+def _read_state(cluster: WorkingSet, *, forecast: bool) -> _State:
+    """Return the state of each node that is not offline, and the nodes of each active primitive."""
+    state: dict[_Key, tuple[str, ...]] = {}
+    for node in cluster.nodes:
+        # A simulated transition does not carry out a shutdown.
+        leaves = forecast and node.shutting_down and not node.running
+        if node.unclean or (node.online and not leaves):
+            state["node", node.name] = ("unclean" if node.unclean else "online",)
+    for name, roles in read_roles(cluster).items():
+        if roles:
+            labels = (f"{node} ({role})" if role == "Promoted" else node for node, role in roles.items())
+            state["resource", name] = tuple(sorted(labels))
+    return state
+
+
+def _get_value(state: _State, key: _Key) -> tuple[str, ...]:
+    return state.get(key, ("offline",) if key[0] == "node" else ())
+
+
+def _iter_attribute_changes(before: WorkingSet, after: WorkingSet) -> Iterator[tuple[str, str, str | None]]:
+    """Yield (node id, name, earlier value) for the changed transient attributes that agents can set."""
+    for node in after.nodes:
+        old = previous.transient if (previous := before.node(node.name)) is not None else {}
+        for name in sorted({*old, *node.transient}):
+            is_internal = name.startswith((PREFIX, LAST_PREFIX, "#feature-set")) or name in ("shutdown", "terminate")
+            if not is_internal and old.get(name) != node.transient.get(name):
+                yield node.id, name, old.get(name)
