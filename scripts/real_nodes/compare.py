@@ -13,10 +13,13 @@ from hasim.session import Session
 from hasim.session.inputs import parse_input
 from hasim.session.steps import run_step
 from scripts.real_nodes.cluster_state import read_cluster_state
+from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
 """The number of replies that a cleanup is still waiting for, which is nondeterministic."""
 REMARKS = ("state", "answer", "time")
+OTHER_CHECKS = ("contains", "expect", "lines")
+"""The checks in `tests/data/recorded-sessions`, which has its own format."""
 
 
 def read_state(world: World) -> dict[str, Any]:
@@ -29,8 +32,13 @@ def read_state(world: World) -> dict[str, Any]:
 
 
 def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
-    """Return the differences as (line, field, real value, simulated value)."""
-    head, *lines = (json.loads(line) for line in recording.read_text().splitlines() if line)
+    """Yield every difference in a state, an output or an exit status as (line, field, real value, simulated value).
+
+    Raises UnplayableSessionError if the file is not a complete recording.
+    """
+    head, *lines = (json.loads(line) for line in recording.read_text(encoding="utf-8").splitlines() if line)
+    check_playable(head, lines)
+    _check_recorded(lines)
     world = Session.from_header(head).world
     for number, line in enumerate(lines, 2):
         given = {name: value for name, value in line.items() if name not in REMARKS}
@@ -55,6 +63,10 @@ def _told(answer: Any) -> Any:
     return REPLIES.sub("", answer) if isinstance(answer, str) else answer
 
 
-def find_last_line(recording: Path) -> int:
-    """Return the number of the line with the final state."""
-    return len(recording.read_text().splitlines())
+def _check_recorded(lines: list[dict[str, Any]]) -> None:
+    """Raise UnplayableSessionError if an input lacks its result or has a check that would be ignored."""
+    for number, line in enumerate(lines, 2):
+        if ("settle" in line and "state" not in line) or ("run" in line and "answer" not in line):
+            raise UnplayableSessionError(f"line {number} has no recorded result; record the session with `play`")
+        if ignored := [key for key in OTHER_CHECKS if key in line]:
+            raise UnplayableSessionError(f"line {number}: {ignored[0]!r} is not compared; remove it")

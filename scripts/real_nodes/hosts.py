@@ -31,6 +31,9 @@ FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
 """The host addresses in order of assignment; Pacemaker Remote nodes follow the cluster members."""
 REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
 """The program of the package pacemaker-remote, which cannot be installed beside Pacemaker."""
+FAULTS = ("power-off", "power-on", "unplug", "plug", "cut", "heal", "unreachable", "reachable", "host-down", "host-up")
+NO_ANSWER = "no answer in time\n"
+"""The standard error of a command that was killed because it did not end."""
 NOBODY = "02:00:00:00:de:ad"
 """An unused MAC address; packets sent to it are silently dropped."""
 MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
@@ -101,7 +104,7 @@ def _call(*command: str, timeout: float = 240, given: str = "") -> HostOutput:
     try:
         done = subprocess.run(punctual, env=ENVIRONMENT, input=given.encode(), capture_output=True, timeout=timeout)
     except subprocess.TimeoutExpired:
-        return HostOutput("", "no answer in time\n", 124)
+        return HostOutput("", NO_ANSWER, 124)
     stdout, stderr = (COLOURS.sub("", text.decode(errors="replace")) for text in (done.stdout, done.stderr))
     return HostOutput(stdout, stderr, done.returncode)
 
@@ -241,9 +244,10 @@ class NamespaceHosts:
         match kind:
             case "power-off":
                 self.power_off(node)
-            case "power-on" if not self.on(node):
-                self.power_on(node)
-                self.start(node)
+            case "power-on":
+                if not self.on(node):
+                    self.power_on(node)
+                    self.start(node)
             case "unplug" | "plug":
                 (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(node)
                 self._at_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
@@ -255,6 +259,8 @@ class NamespaceHosts:
                 self._reach(node, host, kind == "reachable")
             case "host-down" | "host-up":
                 self._at_gateway(f"ip addr {'del' if kind == 'host-down' else 'add'} {host}/24 dev br0")
+            case _:
+                raise ValueError(f"unknown fault {kind!r}")
 
     def _reach(self, node: str, address: str, good: bool) -> None:
         if good:

@@ -11,7 +11,8 @@ from typing import Any
 
 from hasim.session.scenarios.config_files import TUTORIAL_CONFIG
 from scripts.real_nodes.cluster_state import WEB, read_cluster_state
-from scripts.real_nodes.hosts import NamespaceHosts
+from scripts.real_nodes.hosts import NO_ANSWER, HostOutput, NamespaceHosts
+from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 Line = dict[str, Any]
 IDLE = ("S_IDLE", "S_NOT_DC")
@@ -35,6 +36,8 @@ for daemon in based fenced execd attrd schedulerd controld; do
     pidof pacemaker-$daemon >/dev/null || echo pacemaker-$daemon
 done"""
 """Lists the Pacemaker daemons that should be running but are not."""
+NOT_PROVIDED = (": command not found", "is not known here")
+"""The errors for a program that is not installed, and for a request that `systemctl.sh` does not implement."""
 
 
 class NondeterministicRunError(Exception):
@@ -44,6 +47,7 @@ class NondeterministicRunError(Exception):
 def record(session: Path, recording: Path, folder: Path) -> None:
     """Run a session file on new nodes stored in `folder`, and write the recording."""
     head, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
+    check_playable(head, lines)
     with NamespaceHosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
         _begin(hosts, head)
         player = SessionRecorder(hosts)
@@ -98,7 +102,15 @@ def _site(hosts: NamespaceHosts) -> list[str]:
 def _configure(hosts: NamespaceHosts, text: str) -> None:
     if text:
         hosts.write(hosts.members[0], "/root/load.crm", text)
-        hosts.run(hosts.members[0], "crm configure load update /root/load.crm")
+        loaded = hosts.run(hosts.members[0], "crm configure load update /root/load.crm")
+        if loaded.exit:
+            raise UnplayableSessionError(f"crm rejects the configuration: {loaded.stdout}{loaded.stderr}")
+
+
+def _check_played(line: Line, output: HostOutput) -> None:
+    """Raise UnplayableSessionError if a command failed because of how the real nodes are built."""
+    if output.stderr == NO_ANSWER or any(text in output.stderr for text in NOT_PROVIDED):
+        raise UnplayableSessionError(f"{line['run']}: {output.stderr.strip()}")
 
 
 def _until(done: Callable[[], bool], longest: float = 90) -> None:
@@ -138,8 +150,10 @@ class SessionRecorder:
         answer = None
         if "run" in line:
             answer = self.hosts.run(line["at"], line["run"])
+            _check_played(line, answer)
         elif "write" in line:
-            self.hosts.write(line["at"], line["write"], line["text"])
+            if (written := self.hosts.write(line["at"], line["write"], line["text"])).exit:
+                raise UnplayableSessionError(f"cannot write {line['write']}: {written.stderr.strip()}")
         else:
             self.hosts.fault(line["fault"], line)
         far = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")

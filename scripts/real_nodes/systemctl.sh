@@ -39,6 +39,9 @@ stop_units() {
     [[ $units != *" corosync "* ]] || stop corosync
 }
 
+for unit in $units; do
+    [[ $unit =~ ^(corosync|pacemaker|pacemaker_remote)$ ]] || { echo "systemctl: $unit is not known here" >&2; exit 1; }
+done
 case "$verb $units" in
 "start "*" pacemaker_remote "*) start_remote; exit ;;
 "stop "*" pacemaker_remote "*) stop pacemaker-remoted; exit ;;

@@ -1,0 +1,51 @@
+"""Check that real nodes can play a session, so that no input is skipped or played differently."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from hasim.session.inputs import FaultAction, RunAction, SessionError, SettleAction, parse_input
+from scripts.real_nodes.hosts import ADDRESSES, FAULTS, FREE
+
+SCENARIOS = ("tutorial", "two-servers")
+HEADER_KEYS = frozenset({"hasim", "scenario", "dialect", "nodes", "remotes", "configure", "lang", "about"})
+
+
+class UnplayableSessionError(Exception):
+    """A session needs something that the real nodes do not provide, or a recording cannot be compared."""
+
+
+def check_playable(header: Mapping[str, Any], inputs: Sequence[Mapping[str, Any]]) -> None:
+    """Raise UnplayableSessionError unless real nodes can play the header and every input."""
+    names = _check_header(header)
+    for number, line in enumerate(inputs, 2):
+        try:
+            action = parse_input(dict(line), names).action
+        except SessionError as error:
+            raise UnplayableSessionError(f"line {number}: {error}") from None
+        if isinstance(action, FaultAction) and action.kind not in FAULTS:
+            raise UnplayableSessionError(f"line {number}: real nodes support only the faults {', '.join(FAULTS)}")
+        if isinstance(action, FaultAction) and action.where.get("link"):
+            raise UnplayableSessionError(f"line {number}: real nodes have only one network")
+        if isinstance(action, RunAction) and action.typed is not None:
+            raise UnplayableSessionError(f"line {number}: real nodes have no terminal for typed replies")
+    if not any(isinstance(parse_input(dict(line), names).action, SettleAction) for line in inputs):
+        raise UnplayableSessionError('no state would be recorded; add {"settle": true}')
+
+
+def _check_header(header: Mapping[str, Any]) -> list[str]:
+    """Check a header and return the names of its machines."""
+    if unknown := sorted(header.keys() - HEADER_KEYS):
+        raise UnplayableSessionError(f"real nodes do not support the header keys {', '.join(unknown)}")
+    if header.get("scenario") not in SCENARIOS:
+        raise UnplayableSessionError(f"real nodes support only the scenarios {', '.join(SCENARIOS)}")
+    if header.get("dialect", "2.1") != "2.1":
+        raise UnplayableSessionError("real nodes support only dialect 2.1")
+    members = list(header.get("nodes", ("node1", "node2")))
+    if not members or members != list(ADDRESSES)[: len(members)]:
+        raise UnplayableSessionError(f"the nodes must be the first of {', '.join(ADDRESSES)}, in this order")
+    names = [*members, *header.get("remotes", ())]
+    if len(names) > len(FREE):
+        raise UnplayableSessionError(f"there are addresses for only {len(FREE)} machines")
+    return names
