@@ -60,6 +60,11 @@ class Cause:
         """A key that ignores the nodes and links."""
         return self.key, tuple(sorted(self.fields.items()))
 
+    @property
+    def is_uncertain(self) -> bool:
+        """Whether the cause rests on a value that hasim does not know."""
+        return self.key.startswith("unknown-")
+
     def describe(self, lang: str) -> str:
         """Return the fact as a clause."""
         fields = {"count": len(self.nodes), **self.fields}

@@ -41,6 +41,8 @@ class Explanation:
         The nodes on which the cluster believes the primitive to run.
     actual_state : str
         A sentence about facts that the cluster does not know, or "".
+    warnings : tuple of str
+        Mistakes in the resource's constraints. The first one is the `cause` if nothing else is wrong.
 
     Examples
     --------
@@ -62,6 +64,7 @@ class Explanation:
     primitive: str = ""
     nodes: tuple[str, ...] = ()
     actual_state: str = ""
+    warnings: tuple[str, ...] = ()
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
 
@@ -140,11 +143,17 @@ class Explanation:
     @property
     def is_problem(self) -> bool:
         """Whether the resource or node is not in its expected state."""
-        return not self.situation.startswith(("here", "moves", "starts", "restarts", "promotes", "node-", "removed"))
+        expected = ("here", "moves", "starts", "restarts", "promotes", "demotes", "instance.leaves", "node-", "removed")
+        return not self.situation.startswith(expected)
 
     @property
     def cause(self) -> str:
         """The cause in one sentence."""
+        if self.warnings and self.situation.startswith("here") and not self.actual_state:
+            return self.warnings[0]
+        return self._describe_situation()
+
+    def _describe_situation(self) -> str:
         lang = self.lang
         parts: list[str] = []
         for cause in self.causes:
@@ -167,7 +176,10 @@ class Explanation:
         list of str
             The lines of ``str()``.
         """
-        lang, lines = self.lang, [self.cause, *self.notes]
+        lang, lines = (
+            self.lang,
+            list(dict.fromkeys([self.cause, self._describe_situation(), *self.warnings, *self.notes])),
+        )
         lines += [] if self.is_proven else [translate("answer.unproven", lang)]
         if self.evidence:
             lines += ["", translate("answer.evidence", lang), *(f"  {line}" for line in self.evidence)]

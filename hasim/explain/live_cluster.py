@@ -7,9 +7,10 @@ from dataclasses import dataclass
 from datetime import datetime, tzinfo
 
 from hasim.cib import Cib
+from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_node
-from hasim.explain.resource import explain_resource, find_problem_resources
+from hasim.explain.resource import explain_resource, find_unsettled_resources
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import EventRecord
@@ -115,6 +116,8 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
     if name in world.nodes and cib.by_id(name) is None:
         return _add_fencing(explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone), world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
+    if explanation.situation == "here" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
+        return unnoticed
     actual = find_running(world).get(explanation.primitive)
     explanation = explanation.with_actual_nodes(actual) if actual is not None else explanation
     return _add_history(explanation, world, records) if explanation.situation == "here" else explanation
@@ -127,7 +130,7 @@ def explain_problems(world: World, records: Sequence[EventRecord], lang: str) ->
     status = read_status(world, node) if node is not None else None
     if cib is None or status is None:
         return []
-    names = find_problem_resources(cib, int(world.now), zone=get_timezone(world.timezone))
+    names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
     names += [name for name, state in status.nodes.items() if state != "online"]
     return [explain_subject(world, records, name, lang) for name in names]
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
+from hasim.explain.activity import describe_fencing
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.reason_text import describe_reason
 from hasim.explain.remedies import Remedy
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import OnFail
@@ -21,7 +22,11 @@ def explain_node(
     cib: Cib, now: int, name: str, *, lang: str = "en", facts: RuntimeFacts = NO_FACTS, zone: tzinfo = UTC
 ) -> Explanation:
     """Explain the state in which the cluster sees a node. Raises KeyError for an unknown name."""
-    decision = schedule(cib, now, explain=True, zone=zone)
+    return explain_scheduled_node(schedule(cib, now, explain=True, zone=zone), name, lang, facts, zone)
+
+
+def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
+    """Like `explain_node`, given a decision that was computed with ``explain=True``."""
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
@@ -29,6 +34,10 @@ def explain_node(
     causes = list(search.find_node_problems(node))
     remedies = tuple(Remedy((remedy,), lang=lang) for cause in causes for remedy in cause.remedies)
     notes = _describe_planned_fencing(decision, node, lang)
+    if not causes and facts.is_status_assumed:
+        return Explanation(node.name, "node-unknown", lang=lang)
+    if not causes and notes:
+        return Explanation(node.name, "node-fencing", {"reason": notes[0]}, notes=notes[1:], lang=lang)
     if not causes:
         running = [leaf.id for leaf in node.running]
         key = "node-busy" if running else "node-idle"
@@ -63,7 +72,4 @@ def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = 
 
 def _describe_planned_fencing(decision: Decision, node: Node, lang: str) -> tuple[str, ...]:
     """Return one note per planned fencing of the node."""
-    rows = [row for row in decision.summary.fencing if row.node == node.name]
-    return tuple(
-        translate("node.to_fence", lang, node=node.name, reason=describe_reason(row.reason, lang)) for row in rows
-    )
+    return tuple(describe_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)

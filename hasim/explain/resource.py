@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
+from hasim.explain.activity import Activity, describe_operations, rank_activity
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
@@ -14,6 +15,7 @@ from hasim.explain.causes.placement import explain_placement
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
+from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
 from hasim.explain.remedies.changes import assess_risk, combine_edits
 from hasim.explain.remedies.remedy import prefer_safe_remedies
@@ -26,8 +28,8 @@ from hasim.explain.transition_prediction import (
     resolve_primitives,
 )
 from hasim.explain.what_if import WhatIfScheduler
-from hasim.i18n import format_list
-from hasim.pacemaker.scheduler import schedule
+from hasim.i18n import format_list, translate
+from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
@@ -141,7 +143,21 @@ def find_problem_resources(
     cib: Cib, now: int, *, zone: tzinfo = UTC, policy: VersionPolicy = PACEMAKER_3_0
 ) -> list[str]:
     """Return the id of the worst member of each top-level resource that has a problem."""
-    prediction = TransitionPrediction(schedule(cib, now, zone=zone, policy=policy))
+    return _list_problems(TransitionPrediction(schedule(cib, now, zone=zone, policy=policy)))
+
+
+def find_unsettled_resources(decision: Decision) -> list[str]:
+    """Return one member id per top-level resource that has a problem, has failed, or has actions planned."""
+    ids, cluster = _list_problems(TransitionPrediction(decision)), decision.cluster
+    covered = {leaf.top for name in ids for leaf in resolve_primitives(cluster, name)}
+    for leaf, rank in sorted(rank_activity(decision).items(), key=lambda item: item[1]):
+        if leaf.top not in covered and rank < Activity.FAILED_EARLIER:
+            covered.add(leaf.top)
+            ids.append(leaf.id)
+    return ids
+
+
+def _list_problems(prediction: TransitionPrediction) -> list[str]:
     ids = []
     for top in prediction.cluster.resources:
         statuses = [
@@ -156,13 +172,21 @@ def find_problem_resources(
 class ResourceExplainer:
     """Finds the causes of one resource's state and the remedies for them."""
 
-    def __init__(self, scheduler: WhatIfScheduler, resource: str, lang: str, facts: RuntimeFacts) -> None:
+    def __init__(
+        self,
+        scheduler: WhatIfScheduler,
+        resource: str,
+        lang: str,
+        facts: RuntimeFacts,
+        decision: Decision | None = None,
+    ) -> None:
         self._scheduler, self._lang, self._facts = scheduler, lang, facts
-        self._decision = scheduler.schedule(explain=True)
+        self._decision = decision or scheduler.schedule(explain=True)
         self._prediction = TransitionPrediction(self._decision)
         leaves = resolve_primitives(self._decision.cluster, resource)
         if not leaves:
             raise KeyError(f"no such resource: {resource}")
+        self._ids = {leaf.configured_id for leaf in leaves}
         self._status = self._select_worst(leaves)
         self._runner = CounterfactualRunner(scheduler, self._prediction, self._status.leaf.configured_id)
 
@@ -173,20 +197,44 @@ class ResourceExplainer:
             for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
         ]
         statuses.reverse()
-        return min(statuses, key=lambda status: SITUATIONS.index(status.situation))
+        ranks: dict[str, Activity] = {}
+        for leaf, rank in rank_activity(self._decision).items():
+            ranks[leaf.configured_id] = min(rank, ranks.get(leaf.configured_id, rank))
+        return min(
+            statuses,
+            key=lambda status: (
+                SITUATIONS.index(status.situation),
+                ranks.get(status.leaf.configured_id, Activity.NONE) if status.situation == "here" else Activity.NONE,
+            ),
+        )
 
     # -- explanation --
 
     def explain(self) -> Explanation:
         """Return the explanation."""
-        primitive = self._status.leaf.configured_id
-        return replace(self._build_explanation(), primitive=primitive, nodes=tuple(self._status.state.current))
+        explanation, leaf, lang = self._build_explanation(), self._status.leaf, self._lang
+        cluster = self._decision.cluster
+        leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
+        notes = describe_operations(self._decision, leaves, lang, explanation.causes)
+        if self._facts.is_status_assumed:
+            notes.append(translate("answer.no-status", lang))
+            if explanation.situation == "here":
+                explanation = replace(explanation, situation="here.assumed")
+        return replace(
+            explanation,
+            primitive=leaf.configured_id,
+            nodes=tuple(self._status.state.current),
+            notes=tuple(notes),
+            warnings=tuple(
+                role.describe(lang) for role in find_impossible_roles(cluster) if leaf.top.id in role.related
+            ),
+        )
 
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
         if status.situation == "here":
-            situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang)
+            situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
             reasons = tuple(causes)
             return Explanation(
                 status.leaf.name,
@@ -215,6 +263,10 @@ class ResourceExplainer:
                 "instance.stops",
                 {"nodes": format_list([node.name for node in status.leaf.active_on], lang)},
             )
+        is_certain = any(not cause.nodes and not cause.is_uncertain for cause in causes)
+        if not is_certain and any(cause.is_uncertain for cause in causes):
+            situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"
+            causes.sort(key=lambda cause: not cause.is_uncertain)
         return Explanation(
             status.leaf.name,
             situation,

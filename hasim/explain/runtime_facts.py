@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib
-from hasim.pacemaker.cluster_status import read_status, read_statuses
+from hasim.pacemaker.agents.node_attributes import find_external_attributes, list_resource_stubs
+from hasim.pacemaker.cluster_status import get_node_cib, read_status, read_statuses
 from hasim.pacemaker.fencing.devices import (
     FenceDevice,
     can_fence,
@@ -45,6 +46,10 @@ class RuntimeFacts:
     fencing: Mapping[str, FencingProblem] = field(default_factory=dict)
     missing_nodes: Mapping[str, str] = field(default_factory=dict)
     """The real cause for each missing node: ``power``, ``software`` or ``network``."""
+    unknown_attributes: frozenset[str] = frozenset()
+    """Node attributes that may be set on the real nodes although the CIB lacks them."""
+    is_status_assumed: bool = False
+    """Whether the status section is the result of a simulated start rather than a record."""
 
 
 NO_FACTS = RuntimeFacts()
@@ -60,7 +65,9 @@ def collect_runtime_facts(world: World) -> RuntimeFacts:
     stage = MutableCluster(world)
     fencing = {name: _diagnose_fencing(stage, node, name) for name in unclean}
     problems = {name: problem for name, problem in fencing.items() if problem is not None}
-    return RuntimeFacts(_count_votes(world, node), problems, dict(_diagnose_missing_nodes(world, node)))
+    cib = get_node_cib(world, node) if list_resource_stubs(world.stub_agents) else None
+    unknown = find_external_attributes(cib) if cib is not None else frozenset()
+    return RuntimeFacts(_count_votes(world, node), problems, dict(_diagnose_missing_nodes(world, node)), unknown)
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:

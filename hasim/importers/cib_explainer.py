@@ -2,44 +2,77 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.explain.activity import describe_fencing, describe_operations, describe_other_actions
 from hasim.explain.explanation import Explanation
-from hasim.explain.node import explain_node
-from hasim.explain.resource import explain_resource, find_problem_resources
+from hasim.explain.impossible_roles import find_impossible_roles
+from hasim.explain.node import explain_scheduled_node
+from hasim.explain.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.runtime_facts import infer_runtime_facts
 from hasim.explain.transition_prediction import resolve_primitives
+from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
 from hasim.i18n import translate
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.agents.node_attributes import find_external_attributes
+
+_WORK_LIMIT = 6_000
+_MIN_EXPLAINED, _MAX_EXPLAINED = 3, 60
 
 
 class CibExplainer:
     """Explain resources and nodes in a CIB. One without a status is assumed to be fully started.
 
-    `zone` is the time zone for date rules.
+    `zone` is the time zone for date rules. `is_status_assumed` means that the status comes from `simulate_startup`.
     """
 
-    def __init__(self, cib: Cib, lang: str = "en", zone: tzinfo = UTC) -> None:
+    def __init__(self, cib: Cib, lang: str = "en", zone: tzinfo = UTC, *, is_status_assumed: bool = False) -> None:
         self.cib = cib if has_status(cib) else simulate_startup(cib)
         self.now = read_timestamp(self.cib)
-        self._cluster = unpack_cluster(self.cib, self.now, zone=zone)
-        self._witness = infer_runtime_facts(self.cib, self.now)
+        self._scheduler = WhatIfScheduler(self.cib, self.now, zone)
+        self._decision = self._scheduler.schedule(explain=True)
+        self._facts = infer_runtime_facts(self.cib, self.now)
+        if is_status_assumed or not has_status(cib):
+            self._facts = replace(self._facts, unknown_attributes=find_external_attributes(cib), is_status_assumed=True)
         self._lang, self._zone = lang, zone
 
     def why(self, name: str) -> Explanation:
         """Explain a resource or node. Raise KeyError for an unknown name."""
-        if not resolve_primitives(self._cluster, name) and self._cluster.node(name) is not None:
-            return explain_node(self.cib, self.now, name, lang=self._lang, facts=self._witness, zone=self._zone)
-        return explain_resource(self.cib, self.now, name, lang=self._lang, facts=self._witness, zone=self._zone)
+        cluster = self._decision.cluster
+        if not resolve_primitives(cluster, name) and cluster.node(name) is not None:
+            return explain_scheduled_node(self._decision, name, self._lang, self._facts, self._zone)
+        return ResourceExplainer(self._scheduler, name, self._lang, self._facts, self._decision).explain()
 
     def format_lines(self, name: str = "") -> list[str]:
-        """Return the full explanation of `name` or, without one, a line for each resource or node with a problem."""
+        """Return the full explanation of `name` or, without one, a line for each finding."""
         if name:
             return self.why(name).format_lines()
-        names = find_problem_resources(self.cib, self.now, zone=self._zone)
-        names += [node.name for node in self._cluster.nodes if not node.available]
-        causes = list(dict.fromkeys(self.why(subject).cause for subject in names))
-        return causes or [translate("answer.all_well", self._lang)]
+        lines = list(dict.fromkeys(self._iter_findings()))
+        if self._facts.is_status_assumed:
+            return [*lines, translate("answer.no-status" if lines else "answer.no-status.only", self._lang)]
+        return (
+            lines or [*describe_other_actions(self._decision, self._lang)] or [translate("answer.all_well", self._lang)]
+        )
+
+    def _iter_findings(self) -> Iterator[str]:
+        """Yield configuration mistakes, then resources and nodes that are not at rest, then failed operations."""
+        decision, cluster, lang = self._decision, self._decision.cluster, self._lang
+        yield from (role.describe(lang) for role in find_impossible_roles(cluster))
+        names = find_unsettled_resources(decision)
+        limit = count_affordable_runs(cluster, _WORK_LIMIT, _MIN_EXPLAINED, _MAX_EXPLAINED)
+        explanations = [self.why(name) for name in names[:limit]]
+        yield from (explanation.cause for explanation in explanations)
+        if names[limit:]:
+            yield translate("answer.unexplained", lang, names=", ".join(names[limit:]))
+        for node in cluster.nodes:
+            if not node.available:
+                yield explain_scheduled_node(decision, node.name, lang, self._facts, self._zone).cause
+        yield from (describe_fencing(row, lang) for row in decision.summary.fencing)
+        causes = [cause for explanation in explanations for cause in explanation.causes]
+        yield from describe_operations(decision, dict.fromkeys(cluster.leaves()), lang, causes)
+        if not cluster.quorate and not any("no-quorum" in cause.key for cause in causes):
+            yield translate("answer.no-quorum", lang, policy=cluster.options.no_quorum_policy)

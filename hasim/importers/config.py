@@ -184,7 +184,8 @@ class ImportedConfig:
         CibExplainer
             Its ``why(name)`` explains a resource or node.
         """
-        return CibExplainer(self.cib, lang, zone)
+        is_assumed = any(note.key == "status.none" for note in self.notes)
+        return CibExplainer(self.cib, lang, zone, is_status_assumed=is_assumed)
 
     def forecast(self, *, dead: tuple[str, ...] = (), down: tuple[str, ...] = ()) -> SchedulerForecast:
         """Predict the scheduler's next transition, assuming that all actions succeed.

@@ -7,10 +7,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Cib, Element
+from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, has_message, translate
 from hasim.linux.shell_quoting import quote_command
+from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
@@ -31,6 +32,7 @@ INCOMPLETE_KEYS: Final = (
     "failed",
     "dropped",
     "part",
+    "attribute.unknown",
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
@@ -122,7 +124,7 @@ def iter_live_notes(cib: Cib) -> Iterator[ImportNote]:
     yield from _iter_sbd_notes(cib)
     yield from _iter_network_notes(needs)
     yield from iter_status_notes(cib, live=True)
-    yield from _iter_attribute_notes(cib)
+    yield from _iter_attribute_notes(cib, needs)
     yield ImportNote("corosync", "corosync.conf")
 
 
@@ -227,31 +229,16 @@ def _iter_network_notes(needs: HostRequirements) -> Iterator[ImportNote]:
         yield ImportNote("pings", "primitive", pings)
 
 
-def _iter_attribute_notes(cib: Cib) -> Iterator[ImportNote]:
+def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportNote]:
     """Yield notes on rules that test a node attribute which the simulation never sets."""
-    known = {"#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name", "#role", "#ra-version", "#health"}
-    for node in (*cib.nodes.all("node"), cib.status):
-        known |= {pair.get("name") or "" for pair in node.walk() if pair.tag == "nvpair"}
-    for primitive in list_primitives(cib):
-        if get_agent_name(primitive) == PING:
-            known |= set(list_parameter_values(primitive, "name")) or {"pingd"}
-    unset: dict[str, list[str]] = {}
-    for element in cib.configuration.walk():
-        name = element.get("attribute") or ""
-        if element.tag == "expression" and name not in known and not name.startswith("master-"):
-            unset.setdefault(name, []).append(_find_constraint_id(cib, element))
-    for name, ids in unset.items():
-        yield ImportNote(
-            "attribute", "expression", tuple(dict.fromkeys(ids)), {"name": name, "typed": quote_command(name)}
-        )
-
-
-def _find_constraint_id(cib: Cib, expression: Element) -> str:
-    """Return the id of the constraint that contains an expression, else that of the expression."""
-    for element in cib.constraints.children:
-        if any(inner is expression for inner in element.walk()):
-            return element.id
-    return expression.id
+    recorded = {pair.get("name") for pair in cib.status.walk() if pair.tag == "nvpair"}
+    key = "attribute.unknown" if list_resource_stubs(needs.stub_agents) else "attribute"
+    for name in sorted(find_external_attributes(cib)):
+        if name in recorded and key == "attribute":
+            continue
+        holders = [element for section in cib.configuration.children for element in section.children]
+        ids = tuple(element.id for element in holders if name in iter_tested_attributes(element))
+        yield ImportNote(key, "expression", ids, {"name": name, "typed": quote_command(name)})
 
 
 _WARNING_KEYS: Final = ("failed", "dropped", "part", "shown", "nodes.status", "nodes.guessed")
@@ -262,7 +249,8 @@ def format_warnings(notes: Iterable[ImportNote], lang: str, *, runs: bool) -> li
     """Format the notes about skipped or guessed parts and, if the cluster `runs`, about stub agents."""
     all_notes = list(notes)
     lines: list[str] = []
-    for note in (candidate for key in _WARNING_KEYS for candidate in all_notes if candidate.key == key):
+    keys = (*_WARNING_KEYS, "attribute.unknown") if runs else _WARNING_KEYS
+    for note in (candidate for key in keys for candidate in all_notes if candidate.key == key):
         lines.append(
             translate("own.remark", lang, done=note.describe_handling(lang), means=note.describe_consequence(lang))
         )

@@ -8,7 +8,9 @@ from dataclasses import dataclass
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.explain.what_if import CibEdit, WhatIfScheduler
+from hasim.pacemaker.agents.node_attributes import find_published_attribute
 from hasim.pacemaker.daemons.status_edits import put_attribute
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.summary import TransitionSummary
 from hasim.pacemaker.scheduler.summary_text import summary_lines
@@ -16,9 +18,11 @@ from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.simulate.injection import Injections, inject
 from hasim.pacemaker.simulate.transition import simulate_transition
+from hasim.session.scenarios.sbd import infer_sbd_setup
 
-MAX_TRANSITIONS = 5
+MAX_TRANSITIONS = 8
 """The maximum number of transitions in which a cluster settles: probes, starts, promotions."""
+ASSUMED_PROMOTION_SCORE = "5"
 
 RolesByResource = Mapping[str, Mapping[str, str]]
 """For each primitive, its role by node."""
@@ -70,23 +74,46 @@ def has_status(cib: Cib) -> bool:
 
 
 def simulate_startup(cib: Cib, now: int | None = None) -> Cib:
-    """Add the status that results from starting all nodes and their resources at `now` (epoch seconds)."""
+    """Add the status that results from starting all nodes and their resources at `now` (epoch seconds).
+
+    Running agents are assumed to publish the attributes of a healthy node and equal promotion scores.
+    """
     now = read_timestamp(cib) if now is None else now
     names = tuple(
         node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in ("remote", "ping")
     )
-    cib = inject(unpack_cluster(cib, now), Injections(quorum="1", node_up=names)).cib
-    return simulate_until_idle(cib, now).cib
+    watchdog = "true" if infer_sbd_setup(cib) is not None else ""  # The cluster sets have-watchdog at run time.
+    cib = inject(unpack_cluster(cib, now), Injections(quorum="1", watchdog=watchdog, node_up=names)).cib
+    return simulate_until_idle(cib, now, assume_attributes=True).cib
 
 
-def simulate_until_idle(cib: Cib, now: int) -> WorkingSet:
+def simulate_until_idle(cib: Cib, now: int, *, assume_attributes: bool = False) -> WorkingSet:
     """Simulate transitions until the scheduler changes nothing more, and return the unpacked result."""
     for _ in range(MAX_TRANSITIONS):
         updated = _simulate_transition(cib, now)[0]
+        if assume_attributes:
+            updated = _add_agent_attributes(updated, now)
         if updated == cib:
             break
         cib = updated
     return unpack_cluster(cib, now)
+
+
+def _add_agent_attributes(cib: Cib, now: int) -> Cib:
+    """Add the transient attributes that the active resources publish, unless a node already has them."""
+    status = cib.status
+    for leaf in unpack_cluster(cib, now).leaves():
+        for node in leaf.active_on:
+            values = {}
+            name = leaf.id if leaf.unique else leaf.configured_id
+            if attribute := find_published_attribute(leaf.type, name, parameters(leaf, node)):
+                values[attribute.name] = attribute.healthy
+            if leaf.in_clone is not None and leaf.in_clone.promotable:
+                values[f"master-{name}"] = ASSUMED_PROMOTION_SCORE
+            for key, value in values.items():
+                if key not in node.attributes:
+                    status = put_attribute(status, node.id, key, value)
+    return cib if status is cib.status else cib.with_section(status)
 
 
 def _simulate_transition(cib: Cib, now: int, *edits: CibEdit) -> tuple[Cib, TransitionSummary]:

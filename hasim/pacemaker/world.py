@@ -26,17 +26,18 @@ class ImportedStatus:
     """Facts about real machines from a recorded status that the simulation cannot find out; a clean-up removes them.
 
     ``failures`` has operations, as (node, resource, operation), that fail each time; ``promotion`` has each resource's
-    promotion scores by node.
+    promotion scores by node; ``attributes`` has the transient attributes by (node, name).
     """
 
     failures: Mapping[tuple[str, str, str], ImportedFailure] = field(default_factory=dict)
     promotion: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    attributes: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
     def without(self, node: str, resource: str) -> ImportedStatus:
         """Return the facts without those about a resource on a node, after its clean-up."""
         failures = {key: failure for key, failure in self.failures.items() if key[:2] != (node, resource)}
         scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
-        return ImportedStatus(failures, {**self.promotion, resource: scores})
+        return ImportedStatus(failures, {**self.promotion, resource: scores}, self.attributes)
 
 
 @dataclass(frozen=True, slots=True, repr=False)

@@ -158,3 +158,16 @@ def test_diagnose_lists_all_problems(lang: str) -> None:
     session.run("node1", "crm node standby node2")
     session.settle()
     assert [explanation.subject for explanation in session.diagnose()] == ["vip", "node2"]
+
+
+@pytest.mark.parametrize(
+    ("operation", "expected"),
+    [("op monitor interval=3600", "the monitor of b runs only every 3600 s"), ("", "no recurring monitor checks b")],
+)
+def test_undetected_failure_is_not_explained_by_scores(operation: str, expected: str) -> None:
+    session = Session.from_config(
+        f"property stonith-enabled=false\nprimitive a Dummy\nprimitive b ocf:acme:b {operation}\n"
+        "group both a b meta resource-stickiness=3000"
+    )
+    session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
+    assert session.why("both").cause == f"b is down on node1, and the cluster has not noticed yet: {expected}."

@@ -1,7 +1,8 @@
-"""Tests for ``hasim why`` on a CIB file with a status section."""
+"""Tests for ``hasim why`` on a CIB file."""
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,10 @@ import pytest
 from hasim import Session
 from hasim.cli import main
 from hasim.i18n import LANGUAGES
+from hasim.importers import parse_config
+from hasim.importers.cib_explainer import CibExplainer
+from hasim.importers.scheduler_forecast import forecast_transition
+from hasim.pacemaker.records import TransitionRecord
 
 FAILED = "crm_resource --fail --resource httpd --node node1"
 
@@ -52,3 +57,80 @@ def test_invalid_input_sets_exit_status(broken: Path, tmp_path: Path, capsys: py
     for arguments, status in cases.items():
         assert main(["why", *arguments]) == status
         assert capsys.readouterr().err.splitlines()[-1].startswith(("hasim: ", "hasim why: error: "))
+
+
+def list_findings(session: Session, name: str = "") -> list[str]:
+    return parse_config(session.run("node1", "cibadmin -Q").stdout).create_explainer().format_lines(name)
+
+
+def test_healthy_cluster_is_all_well() -> None:
+    assert list_findings(Session("tutorial")) == ["Everything is as the configuration asks for."]
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        {"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"},
+        {"at": "node1", "run": "crm resource move web node2"},
+        {"at": "node1", "run": "crm resource param vip set cidr_netmask 25"},
+        {"at": "node1", "run": "crm configure monitor vip 33s"},
+    ],
+)
+def test_no_transition_is_all_well(fault: dict[str, str]) -> None:
+    session = Session("tutorial")
+    session.apply(fault)
+    session.settle()
+    records = [record for step in session.history for record in step.records]
+    first = next(record for record in records if isinstance(record, TransitionRecord))
+    assert not CibExplainer(first.cib).format_lines()[0].startswith("Everything")
+
+
+def test_failed_member_is_explained_for_its_group() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    failed = next(
+        record.cib
+        for record in reversed(session.records())
+        if isinstance(record, TransitionRecord) and "Recover" in " ".join(forecast_transition(record.cib).actions)
+    )
+    for name in ("", "web"):
+        assert CibExplainer(failed).format_lines(name)[0].startswith("httpd is to be restarted on node1: its monitor")
+    assert list_findings(session) == ["The monitor of httpd failed on node1 (not running)."]
+
+
+def test_fail_count_and_pending_operation_are_listed() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm_attribute -N node2 -l reboot -n 'fail-count-vip#monitor_10000' -v 1")
+    session.settle()
+    assert list_findings(session) == ["vip has a fail count of 1 on node2."]
+    slow = Session.from_config("property stonith-enabled=false\nprimitive app ocf:pacemaker:Dummy params op_sleep=9")
+    slow.run("node1", "crm resource stop app")
+    slow.wait(2)
+    assert "The stop of app on node1 has not finished." in list_findings(slow)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "primitive app ocf:acme:db\nclone apps app meta promotable=true",
+        "primitive app Dummy meta resource-stickiness=100",
+        "primitive app Dummy\nprimitive p ocf:pacemaker:ping params host_list=gw\nclone ps p\n"
+        "location l app rule -inf: not_defined pingd or pingd lte 0",
+        "primitive far ocf:pacemaker:remote\nprimitive app Dummy\nlocation l app inf: far",
+    ],
+)
+def test_file_without_status_has_no_invented_cause(text: str) -> None:
+    explainer = parse_config(f"node 1: a\nnode 2: b\nproperty stonith-enabled=false\n{text}").create_explainer()
+    [line] = explainer.format_lines()
+    assert line.startswith("The file has no status section, so hasim cannot tell")
+    cause = explainer.why("app").cause
+    assert cause.startswith("app would run")
+    assert not re.search("promotion score|stickiness|offline", cause)
+    assert explainer.why("a").cause.startswith("hasim cannot tell the state of a")
+
+
+def test_ticket_and_watchdog_without_status() -> None:
+    text = "property stonith-watchdog-timeout=10\nprimitive app Dummy\nrsc_ticket t site: app"
+    cause = parse_config(text).create_explainer().why("app").cause
+    assert cause.startswith("hasim cannot tell whether app would run: it needs the ticket site")
+    assert "fence device" not in cause

@@ -8,7 +8,7 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
-from hasim.explain.causes.location_rule import find_deciding_attribute
+from hasim.explain.causes.location_rule import blame_attribute, blame_unknown_attribute, find_unknown_attribute
 from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
@@ -19,7 +19,6 @@ from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.history.mark_active import is_on_several
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
-from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Requires, Role
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 
@@ -224,6 +223,9 @@ class BlockerSearch:
         if not self.cluster.options.symmetric:
             top = leaf.top.configured_id
             allow = changes.prefer_node(top, node.name, "0", lambda id: self.cib.by_id(id) is not None)
+            if unknown := find_unknown_attribute(self.cluster, leaf, node, self.facts):
+                yield blame_unknown_attribute(*unknown, node, allow.edit, self.facts)
+                return
             fixes = (allow, changes.set_property("symmetric-cluster", "true"))
             yield Cause("opt-in", {"resource": top}, allow.edit, (node.name,), fixes, elements=("symmetric-cluster",))
 
@@ -289,29 +291,9 @@ class BlockerSearch:
         if constraint is None:
             return
         removal = changes.remove_constraint(constraint)
-        deciding = find_deciding_attribute(self.cluster, self.cib.by_id(cause.rule) if cause.rule else None, node)
-        if deciding is not None:
-            name, value, alternative = deciding
-            is_permanent = name in node.permanent and name not in node.transient
-            fixes = (
-                (changes.set_node_attribute(node.name, name, alternative),)
-                if is_permanent and alternative is not None
-                else ()
-            )
-            fields = {"name": name, "id": constraint.id}
-            writer = self._find_ping_resource(name, node) if value is not None else None
-            if value is not None:
-                fields["value"] = value
-            if writer is not None:
-                fields |= {"writer": writer.configured_id, "hosts": parameters(writer).get("host_list", "")}
-            yield Cause(
-                "unreachable" if writer is not None else "attribute" if value is not None else "attribute-unset",
-                fields,
-                lambda cib: cib_edits.override_node_attribute(cib, node.name, name, alternative),
-                (node.name,),
-                fixes,
-                elements=(constraint.id, *([writer.configured_id] if writer is not None else [])),
-            )
+        rule = self.cib.by_id(cause.rule) if cause.rule else None
+        if attribute := blame_attribute(self.cluster, constraint, rule, node, self.facts):
+            yield attribute
             return
         promoted = any(
             location.id == constraint.id and location.role is Role.PROMOTED for location in self.cluster.locations
@@ -320,17 +302,6 @@ class BlockerSearch:
         fields = {"id": constraint.id, "resource": owner.top.configured_id}
         fixes = (changes.unmove(constraint, self.cib),)
         yield Cause(kind, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
-
-    def _find_ping_resource(self, name: str, node: Node) -> Primitive | None:
-        """Return the ping resource that sets an attribute on a node, if any."""
-        for leaf in self.cluster.leaves():
-            if (
-                leaf.type in cib_edits.PING_AGENTS
-                and node in leaf.active_on
-                and parameters(leaf).get("name", "pingd") == name
-            ):
-                return leaf
-        return None
 
     def find_constraint(self, id: str) -> Element | None:
         """Return the constraint that has or contains an id."""
@@ -344,7 +315,9 @@ class BlockerSearch:
         if constraint is not None:
             name = constraint.get("ticket") or ""
             fix = changes.grant_ticket(name)
-            yield Cause("ticket", {"ticket": name, "id": constraint.id}, fix.edit, (), (fix,), elements=(id,))
+            is_recorded = any(state.tag == "ticket_state" and state.id == name for state in self.cib.status.walk())
+            key = "unknown-ticket" if self.facts.is_status_assumed and not is_recorded else "ticket"
+            yield Cause(key, {"ticket": name, "id": constraint.id}, fix.edit, (), (fix,), elements=(id,))
 
     def _blame_health(self, node: Node) -> Iterator[Cause]:
         for name, value in node.attributes.items():

@@ -4,12 +4,73 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
-from hasim.explain.remedies.changes import BUILT_IN_ATTRIBUTES
+from hasim.explain.cause import Cause
+from hasim.explain.remedies import changes, cib_edits
+from hasim.explain.remedies.candidates import iter_lineage
+from hasim.explain.runtime_facts import RuntimeFacts
+from hasim.explain.what_if import CibEdit
+from hasim.pacemaker.agents.node_attributes import BUILT_IN_ATTRIBUTES, PING_AGENTS, iter_tested_attributes
 from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.working_set import WorkingSet
+
+
+def blame_attribute(
+    cluster: WorkingSet, constraint: Element, rule: Element | None, node: Node, facts: RuntimeFacts
+) -> Cause | None:
+    """Return the node attribute that makes a rule of a constraint match as a cause, if there is one."""
+    deciding = find_deciding_attribute(cluster, rule, node)
+    if deciding is None:
+        return None
+    name, value, alternative = deciding
+    edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value=alternative)
+    fields = {"name": name, "id": constraint.id}
+    if value is None:
+        if name in facts.unknown_attributes:
+            return blame_unknown_attribute(name, constraint.id, node, edit, facts)
+        return Cause("attribute-unset", fields, edit, (node.name,), elements=(constraint.id,))
+    is_permanent = name in node.permanent and name not in node.transient
+    fixes = (
+        (changes.set_node_attribute(node.name, name, alternative),) if is_permanent and alternative is not None else ()
+    )
+    fields["value"] = value
+    writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
+    if writer is None:
+        return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
+    fields |= {"writer": writer.configured_id, "hosts": parameters(writer).get("host_list", "")}
+    return Cause("unreachable", fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+
+
+def blame_unknown_attribute(name: str, constraint: str, node: Node, edit: CibEdit, facts: RuntimeFacts) -> Cause:
+    """Return the cause for a rule that reads an attribute whose real value is unknown."""
+    key = "unknown-attribute.no-status" if facts.is_status_assumed else "unknown-attribute.stub"
+    return Cause(key, {"name": name}, edit, (node.name,), elements=(constraint,))
+
+
+def find_unknown_attribute(
+    cluster: WorkingSet, leaf: Primitive, node: Node, facts: RuntimeFacts
+) -> tuple[str, str] | None:
+    """Return (attribute, constraint id) if a location rule of the resource reads an attribute of unknown value."""
+    ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
+    for constraint in cluster.cib.constraints.all("rsc_location"):
+        if any((element.get("rsc") or element.id) in ids for element in constraint.walk()):
+            for name in iter_tested_attributes(constraint):
+                if name in facts.unknown_attributes and name not in node.attributes:
+                    return name, constraint.id
+    return None
+
+
+def _find_ping_resource(cluster: WorkingSet, name: str, node: Node) -> Primitive | None:
+    """Return the ping resource that sets an attribute on a node, if any."""
+    for leaf in cluster.leaves():
+        if leaf.type in PING_AGENTS and node in leaf.active_on and parameters(leaf).get("name", "pingd") == name:
+            return leaf
+    return None
 
 
 def find_deciding_attribute(

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from hasim.cib.score import format_score
 from hasim.explain.cause import Cause, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.reason_text import describe_reason
+from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scores import describe_score_cause
 from hasim.explain.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
@@ -73,10 +76,10 @@ MAX_OTHER_NODES = 8
 
 
 def explain_placement(
-    decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str
+    decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str, facts: RuntimeFacts
 ) -> tuple[str, dict[str, str], list[Cause]]:
     """Return the situation, the message fields, and the causes that keep the resource off other nodes."""
-    search = BlockerSearch(decision)
+    search = BlockerSearch(decision, replace(facts, votes=None, fencing={}, missing_nodes={}))
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
         return multiple_active
@@ -102,13 +105,18 @@ def explain_placement(
         allowed += [] if node_blockers else [node]
     causes = merge_causes(blockers)
     chain = search.scores.trace_dominant_cause(leaf.id, name)
+    if facts.is_status_assumed and chain and chain[-1].kind in (CauseKind.STICKINESS, CauseKind.PROMOTION):
+        # These terms come from the assumed status, so only the configured preferences are reasons.
+        terms = search.scores.get_breakdown(leaf.id, name).causes
+        preferences = [term for term in terms if term.kind is CauseKind.LOCATION and term.score > 0]
+        chain = tuple(sorted(preferences, key=lambda term: term.score)[-1:])
     parts = [cause.describe(lang) for cause in causes[:2]]
     preference = _explain_preference(search, leaf, name, chain, allowed, lang)
     mentioned = {id for cause in causes[:2] for id in cause.elements}
     is_informative = _is_informative(chain) and chain[-1].id not in mentioned
     parts = [preference, *parts] if allowed or not parts else [*parts, preference] if is_informative else parts
     old_nodes = [node for node in state.current if node not in state.planned]
-    failed = _find_monitor_failures(search, leaf, state)
+    failed = _find_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
     if not (recovers and old_nodes and causes):  # a ban on the old node is more informative than the failure
         parts = [*(failure.describe(lang) for failure in failed), *parts]
@@ -122,6 +130,8 @@ def explain_placement(
     for instance in instances if situation == "here" else ():
         if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
             situation, nodes, parts = "promotes", [instance.assigned.name], [_explain_promotion(search, instance, lang)]
+    if situation == "here" and (change := _explain_other_change(search, instances, failed, lang)):
+        situation, nodes, parts = change
     parts = [part for part in parts if part] or [
         translate("here.everywhere" if len(state.planned) > 1 else "here.only", lang)
     ]
@@ -131,6 +141,31 @@ def explain_placement(
         "reason": translate("why.separator", lang).join(parts),
     }
     return situation, fields, causes
+
+
+def _explain_other_change(
+    search: BlockerSearch, instances: list[Primitive], failed: list[Cause], lang: str
+) -> tuple[str, list[str], list[str]] | None:
+    """Return the situation, nodes and reasons for a demotion, a change of one instance or an unhandled failure."""
+    rows = {row.resource: row for row in search.decision.summary.resources}
+    for instance in instances:
+        row = rows.get(instance.id)
+        if row is None:
+            continue
+        if failed:
+            reasons = [cause.describe(lang) for cause in failed]
+        elif row.verb == "Demote":
+            causes = merge_causes(search.reset().find_blockers(instance, promoted=True))
+            reasons = [cause.describe(lang) for cause in causes[:2]]
+        else:
+            reasons = []
+        fallback = describe_reason(row.reason, lang) if row.reason else translate("here.rebalanced", lang)
+        situation = {"Demote": "demotes", "Start": "starts", "Stop": "instance.leaves"}.get(row.verb, "moves.instance")
+        return situation, [row.origin or row.destination], reasons or [fallback]
+    nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
+    if nodes:
+        return "failed", nodes, [cause.describe(lang) for cause in failed] or [translate("here.failed", lang)]
+    return None
 
 
 def _explain_promotion(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
@@ -164,17 +199,19 @@ def _explain_multiple_active(
     return "restarts.twice" if restarts else "restarts.twice-kept", fields, causes
 
 
-def _find_monitor_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
-    """Return the failed recurring operations on the resource's current nodes."""
+def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
+    """Return the failures on the resource's current nodes: all that await recovery, and earlier monitor failures."""
     causes = []
     for failure in search.cluster.failures:
         if (
             failure.resource.name == leaf.name
             and failure.node.name in state.current
-            and failure.operation.interval_ms > 0
+            and (failure.operation.interval_ms > 0 or failure.resource.failed)
         ):
             count = failures(leaf, failure.node)
-            key = "restarted" if "stop" not in state.tasks else "recovers-again" if count > 1 else "recovers"
+            key = "recovers-again" if count > 1 else "recovers"
+            if "stop" not in state.tasks and not failure.resource.failed:
+                key = "ignored" if failure.resource.failure_ignored else "restarted"
             causes.append(search.failures.blame_operation(failure, key, count=format_score(count)))
     return merge_causes(causes)
 
@@ -188,14 +225,14 @@ def _explain_preference(
 ) -> str:
     """Describe what favors the chosen node and what favors the best alternative."""
     if not chain:
-        return translate("here.equal", lang) if others else ""
+        return translate("here.unopposed" if search.facts.is_status_assumed else "here.equal", lang) if others else ""
     text = translate(
         "here.because", lang, reason=describe_score_cause(chain[-1], lang), score=format_score(chain[-1].score)
     )
     rivals = [(search.scores.get_breakdown(leaf.id, other.name).score or 0, other.name) for other in others]
     best = max(rivals, default=(0, ""))
     rival_chain = search.scores.trace_dominant_cause(leaf.id, best[1]) if best[0] > 0 else ()
-    if rival_chain:
+    if rival_chain and not search.facts.is_status_assumed:
         own_score = search.scores.get_breakdown(leaf.id, node).score
         text += translate(
             "here.as_much" if best[0] == own_score else "here.although",

@@ -11,6 +11,7 @@ from hasim.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
 from hasim.explain.what_if import CibEdit, compose_edits
 from hasim.i18n import translate
+from hasim.pacemaker.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.tools.equivalents.diff import is_cli_constraint
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
@@ -319,8 +320,6 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
     return _build("timeout", "remedy.timeout", edit, fields, target=resource, interval=interval, xml=xml)
 
 
-BUILT_IN_ATTRIBUTES = frozenset({"#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name", "#ra-version"})
-"""Node attributes that Pacemaker itself defines."""
 UNSAFE_PROPERTIES = {
     "stonith-enabled": "false",
     "no-quorum-policy": "ignore",

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from itertools import chain, count
 
 from hasim.cib import Cib, Element
+from hasim.pacemaker.agents.node_attributes import iter_published_attributes
 
 FAILURE_PREFIXES = ("fail-count-", "last-failure-")
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
@@ -186,8 +187,8 @@ def _build_probe_entry(entry: Element, resource: str) -> Element:
 def add_expected_attributes(cib: Cib, node: str) -> Cib:
     """Add the transient attributes that cloned agents will set once the node can run resources.
 
-    These are the values shared by all other members or, failing that, those that ``ping`` sets when all hosts
-    answer.
+    These are the values shared by all other members or, failing that, those that monitoring agents set on a
+    healthy node.
     """
     for state in _select_nodes(cib.status, "node_state", node):
         blocks = [
@@ -206,24 +207,10 @@ def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
     peers = _list_online_peers(cib, node)
     reported = {name for state in peers for name in _read_transient_attributes(state)}
     return {
-        name: value for name, value in _predict_ping_attributes(cib) if name not in reported
+        attribute.name: attribute.healthy
+        for attribute in iter_published_attributes(cib)
+        if attribute.name not in reported and attribute.stopped is None
     } | _find_common_attributes(peers)
-
-
-def _predict_ping_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
-    """Yield the attributes that ping resources set when all their hosts answer."""
-    for primitive in cib.resources.walk():
-        if primitive.tag == "primitive" and primitive.get("type") in PING_AGENTS:
-            parameters = {
-                pair.get("name"): pair.get("value") or "" for pair in primitive.walk() if pair.tag == "nvpair"
-            }
-            multiplier, hosts = parameters.get("multiplier", "1"), parameters.get("host_list", "").split()
-            if multiplier.isdecimal():
-                yield parameters.get("name", "pingd"), str(int(multiplier) * len(hosts))
-
-
-PING_AGENTS = ("ping", "pingd")
-"""Agents that count the hosts that answer, and store the result in the attribute `name` (default: "pingd")."""
 
 
 def _list_online_peers(cib: Cib, node: str) -> list[Element]:

@@ -3,7 +3,8 @@
 It starts, stops, monitors, promotes and migrates a process named after the agent. The requirements of the real
 program (files, data, a license) are assumed to be met, except for storage that other resources provide (see
 :mod:`~hasim.pacemaker.agents.storage_prerequisites`). It therefore fails only without that storage or if its process is
-killed. Promotion scores come from the imported status if there is one, and are fixed otherwise.
+killed. Promotion scores come from the imported status if there is one, and are fixed otherwise. The stub of a
+monitoring agent publishes its node attribute (see :mod:`~hasim.pacemaker.agents.node_attributes`).
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from hasim.linux.libvirt import MOVED
 from hasim.linux.machine import Machine
 from hasim.linux.process import Process, kill, spawn
 from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents.node_attributes import find_published_attribute
 from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.agents.storage_prerequisites import check_prerequisites, find_dependent_processes
 from hasim.pacemaker.daemons import attributes
@@ -69,6 +71,20 @@ class StubAgent(ResourceAgent):
             )
             attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
 
+    def _publish_attribute(self, call: AgentCall, *, running: bool) -> None:
+        """Update the node attribute of a monitoring agent. A recorded measurement overrides the healthy value."""
+        attribute = find_published_attribute(call.request.type, call.request.resource, call.parameters)
+        if attribute is None or (attribute.survives_stop and not running):
+            return
+        value: str | None = attribute.healthy
+        if not running:
+            value = attribute.stopped
+        elif attribute.disconnected is not None and call.node in call.stage.network.unplugged:
+            value = attribute.disconnected
+        elif attribute.stopped is None:
+            value = call.stage.imported_status.attributes.get((call.node, attribute.name), value)
+        attributes.update(call.stage, call.node, call.node, attribute.name, value)
+
     def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
         """Return the machine that the process runs: a virtual machine that is a guest node, or a bundle's container."""
         guest = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
@@ -81,6 +97,7 @@ class StubAgent(ResourceAgent):
             return ActionResult(NOT_RUNNING, after=QUICK)
         promoted = bool(process.data.get("promoted"))
         self._update_score(call, promoted)
+        self._publish_attribute(call, running=True)
         return ActionResult(PROMOTED if promoted else OK, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
@@ -94,6 +111,7 @@ class StubAgent(ResourceAgent):
             pid = spawn(call.stage, call.node, request.type, command, data=data)
             call.set_machine(call.machine.with_file(get_pid_file(request.resource), f"{pid}\n", now=call.stage.now))
         self._update_score(call, promoted=False)
+        self._publish_attribute(call, running=True)
         return ActionResult(OK, after=START)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
@@ -105,6 +123,8 @@ class StubAgent(ResourceAgent):
             kill(call.stage, call.node, process.pid)
         call.set_machine(call.machine.without_file(get_pid_file(call.request.resource)))
         self._update_score(call, None)
+        if process is not None:
+            self._publish_attribute(call, running=False)
         return ActionResult(ERROR if self._process(call) else OK, after=STOP)
 
     def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:

@@ -94,7 +94,9 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     stage.run_until(0)
     _restore_quorum(stage, cib)
     stage.imported_status = ImportedStatus(
-        dict(_find_persistent_failures(instances)), _read_promotion_scores(cluster, instances)
+        dict(_find_persistent_failures(instances)),
+        _read_promotion_scores(cluster, instances),
+        {(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
     )
     _restore_daemon_state(stage, cib, instances)
     stage.records.clear()

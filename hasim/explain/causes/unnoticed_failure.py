@@ -1,0 +1,58 @@
+"""The cause of an outage that the cluster has not detected yet."""
+
+from __future__ import annotations
+
+from hasim.cib import Cib
+from hasim.explain.cause import Cause
+from hasim.explain.evidence import EvidenceFinder
+from hasim.explain.explanation import Explanation
+from hasim.explain.transition_prediction import resolve_primitives
+from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.cluster_status import find_running
+from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.world import World
+
+
+def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:
+    """Explain the first member of a resource that is dead on a node where the cluster believes it to run."""
+    zone, running = get_timezone(world.timezone), find_running(world)
+    cluster = unpack_cluster(cib, int(world.now), zone=zone)
+    dead = (
+        (leaf, node)
+        for leaf in resolve_primitives(cluster, name)
+        for node in leaf.active_on
+        if leaf.configured_id in running and node.name in world.machines and not leaf.pending_task
+        if node.name not in running[leaf.configured_id]
+    )
+    if (first := next(dead, None)) is None:
+        return None
+    leaf, node = first
+    causes = (_blame_detection(world, leaf, node),)
+    return Explanation(
+        leaf.name,
+        "unnoticed",
+        {"nodes": node.name},
+        causes,
+        lang=lang,
+        primitive=leaf.configured_id,
+        nodes=(node.name,),
+        find_evidence=lambda: EvidenceFinder(cluster, zone).find_lines(causes, lang),
+    )
+
+
+def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
+    """Return why the failure has not been detected."""
+    if not world.machines[node.name].on:
+        return Cause("loss-undetected", {}, lambda cib: cib, (node.name,))
+    executor = world.stacks[node.name].executor
+    requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
+    intervals = [
+        request.interval
+        for request in requests
+        if request.resource in (leaf.id, leaf.attribute_name, leaf.configured_id)
+    ]
+    fields = {"resource": leaf.name} | ({"seconds": f"{min(intervals) / 1000:g}"} if intervals else {})
+    key = "monitor-interval" if intervals else "unmonitored"
+    return Cause(key, fields, lambda cib: cib, (node.name,), elements=(leaf.configured_id,))

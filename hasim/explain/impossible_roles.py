@@ -1,0 +1,81 @@
+"""Detection of constraints that name a role which their resource can never have."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from hasim.cib import Element
+from hasim.i18n import translate
+from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.resource import Bundle, Resource
+from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.working_set import WorkingSet
+
+_PROMOTION_ACTIONS = ("promote", "demote")
+
+
+@dataclass(frozen=True, slots=True)
+class ImpossibleRole:
+    """A constraint that applies a promotion role or action to a resource that is not promotable.
+
+    `setting` is the offending attribute, such as ``rsc-role=Promoted``. `related` holds the ids of the top-level
+    resources in the constraint, and `is_ignored` says whether the scheduler certainly ignores it for this resource.
+    """
+
+    constraint: str
+    resource: str
+    setting: str
+    related: frozenset[str]
+    is_ignored: bool
+
+    def describe(self, lang: str) -> str:
+        """Describe the mistake, its effect and the correction."""
+        key = "answer.impossible-role.ignored" if self.is_ignored else "answer.impossible-role"
+        return translate(key, lang, id=self.constraint, resource=self.resource, setting=self.setting)
+
+
+def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
+    """Check all location, colocation, ordering and ticket constraints, including their resource sets."""
+    found: dict[tuple[str, str], ImpossibleRole] = {}
+    for constraint in cluster.cib.constraints.children:
+        references = list(_iter_references(cluster, constraint))
+        related = frozenset(resource.top.id for resources, _, _ in references for resource in resources)
+        for resources, name, value in references:
+            role = Role.parse(value)
+            if role < Role.UNPROMOTED and value not in _PROMOTION_ACTIONS:
+                continue
+            # A location constraint for the unpromoted role applies to every role.
+            is_ignored = (constraint.tag == "rsc_colocation" and name == "rsc-role") or (
+                constraint.tag == "rsc_location" and role is Role.PROMOTED and len(constraint.all("rule")) < 2
+            )
+            mistaken = [resource for resource in resources if not _is_promotable(resource)]
+            if constraint.get("rsc-pattern") and len(mistaken) < len(resources):
+                continue  # The role selects among the matches.
+            for resource in mistaken:
+                finding = ImpossibleRole(constraint.id, resource.id, f"{name}={value}", related, is_ignored)
+                found.setdefault((constraint.id, resource.id), finding)
+    return list(found.values())
+
+
+def _is_promotable(resource: Resource) -> bool:
+    top = resource.top
+    return top.promoted_max > 0 if isinstance(top, Bundle) else top.promotable
+
+
+def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[list[Resource], str, str | None]]:
+    """Yield (resources, attribute name, value) for each role or action that a constraint can specify."""
+    sets = [(set_members(cluster, element), element) for element in resource_sets(cluster, constraint)]
+    name = "action" if constraint.tag == "rsc_order" else "role"
+    yield from ((members, name, element.get(name)) for members, element in sets)
+    if constraint.tag == "rsc_order":
+        first = constraint.get("first-action")
+        yield resolve(cluster, constraint.get("first") or ""), "first-action", first
+        yield resolve(cluster, constraint.get("then") or ""), "then-action", constraint.get("then-action") or first
+    elif constraint.tag == "rsc_location":
+        targets = [location.resource for location in cluster.locations if location.id == constraint.id]
+        for element in (constraint, *constraint.all("rule")):
+            yield resolve(cluster, constraint.get("rsc") or "") or targets, "role", element.get("role")
+    else:
+        for side in ("rsc", "with-rsc"):
+            yield resolve(cluster, constraint.get(side) or ""), f"{side}-role", constraint.get(f"{side}-role")

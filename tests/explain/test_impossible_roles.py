@@ -1,0 +1,59 @@
+"""Constraints that name a role which their resource can never have."""
+
+import pytest
+
+from hasim.explain.impossible_roles import find_impossible_roles
+from hasim.importers import parse_config
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+
+RESOURCES = """\
+property stonith-enabled=false
+primitive ip Dummy
+primitive web Dummy
+clone webs web
+primitive db ocf:pacemaker:Stateful
+clone dbs db meta promotable=true
+tag plain ip webs
+"""
+
+
+@pytest.mark.parametrize(
+    ("constraint", "expected"),
+    [
+        ("colocation c inf: ip:Promoted dbs:Promoted", [("ip", "rsc-role=Promoted")]),
+        ("colocation c inf: ip webs:Promoted", [("webs", "with-rsc-role=Promoted")]),
+        ("colocation c inf: ip:Unpromoted dbs", [("ip", "rsc-role=Unpromoted")]),
+        ("colocation c inf: ( ip:Promoted dbs:Promoted ) webs", [("ip", "role=Promoted")]),
+        ("order c Mandatory: webs:promote ip:start", [("webs", "first-action=promote")]),
+        ("order c Mandatory: dbs:promote ip:demote", [("ip", "then-action=demote")]),
+        ("order c Mandatory: ( dbs:promote webs:promote ) ip:start", [("webs", "action=promote")]),
+        ("location c ip role=Promoted 5: node1", [("ip", "role=Promoted")]),
+        ("location c webs rule role=Promoted 5: #uname eq node1", [("webs", "role=Promoted")]),
+        ("location c plain role=Promoted 5: node1", [("ip", "role=Promoted"), ("webs", "role=Promoted")]),
+        ("location c /^ip/ role=Promoted 5: node1", [("ip", "role=Promoted")]),
+        ("rsc_ticket c site: ip:Promoted", [("ip", "rsc-role=Promoted")]),
+        ("colocation c inf: ip:Started dbs:Promoted", []),
+        ("order c Mandatory: dbs:promote ip:start", []),
+        ("location c /./ role=Promoted 5: node1", []),
+        ("rsc_ticket c site: dbs:Promoted", []),
+    ],
+)
+def test_roles_are_checked(constraint: str, expected: list[tuple[str, str]]) -> None:
+    roles = find_impossible_roles(unpack_cluster(parse_config(RESOURCES + constraint).cib, 0))
+    assert [
+        (role.resource, role.setting.replace("Master", "Promoted").replace("Slave", "Unpromoted")) for role in roles
+    ] == expected
+
+
+def test_then_action_defaults_to_first_action() -> None:
+    order = 'xml <rsc_order id="c" first="dbs" first-action="promote" then="ip"/>'
+    lines = parse_config(RESOURCES + order).create_explainer().format_lines()
+    assert lines[0].startswith("ip is never promoted")
+    assert "then-action=promote" in lines[0]
+
+
+def test_actual_problem_precedes_the_warning() -> None:
+    text = RESOURCES + "colocation c inf: ip:Promoted dbs:Promoted\nrsc_defaults target-role=Stopped"
+    first, second, *_ = parse_config(text).create_explainer().format_lines("ip")
+    assert "target-role=Stopped" in first
+    assert second.startswith("ip is never promoted")

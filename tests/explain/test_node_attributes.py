@@ -1,0 +1,72 @@
+"""Stubs publish the attributes of monitoring agents, and unknown attributes are not blamed on the rule."""
+
+import pytest
+
+from hasim import Session
+from hasim.importers import parse_config
+
+BASE = "property stonith-enabled=false\nprimitive app Dummy\n"
+
+
+def configure(agent: str, rule: str) -> str:
+    return f"{BASE}primitive watch {agent} op monitor interval=10\nclone watches watch\nlocation needs app rule {rule}"
+
+
+@pytest.mark.parametrize(
+    ("agent", "name", "value"),
+    [
+        ('ocf:lustre:healthLNET params host_list="a@tcp b@tcp" multiplier=1001', "pingd", "2002"),
+        ("ocf:lustre:healthLUSTRE", "lustred", "1"),
+        ("ocf:heartbeat:pingd params host_list=gw name=net", "net", "1"),
+        ("ocf:heartbeat:ethmonitor params interface=eth1", "ethmonitor-eth1", "1"),
+        ("ocf:heartbeat:ovsmonitor params bond=b0 bridge=br multiplier=7", "ovsmonitor-b0", "7"),
+        ("ocf:heartbeat:storage-mon params drives=/dev/sdb", "#health-watch", "green"),
+        ("ocf:pacemaker:HealthCPU", "#health-cpu", "green"),
+        ("ocf:pacemaker:HealthIOWait", "#health-iowait", "green"),
+        ("ocf:pacemaker:HealthSMART", "#health-smart", "green"),
+        ("ocf:pacemaker:SysInfo", "#health_disk", "green"),
+        ("ocf:pacemaker:attribute params active_value=yes", "opa-watch", "yes"),
+    ],
+)
+def test_healthy_node_has_the_attribute(agent: str, name: str, value: str) -> None:
+    config = parse_config(configure(agent, f"-inf: not_defined {name} or {name} ne {value}"))
+    assert not [note for note in config.notes if note.key.startswith("attribute")]
+    assert not config.create_explainer().why("app").is_problem
+    assert config.create_session().running()["app"]
+
+
+def test_attribute_follows_the_link_and_the_resource() -> None:
+    text = configure("ocf:heartbeat:ethmonitor params interface=eth0 name=link", "-inf: link ne 1")
+    session = Session.from_config(text)
+    session.fault("unplug", node="node2")
+    session.wait(30)
+    assert [session.view(node).attributes[node]["link"] for node in session.nodes] == ["1", "0"]  # type: ignore[union-attr]
+    session.run("node1", "crm -w resource stop watches")
+    session.settle()
+    assert "link" not in session.view("node1").attributes.get("node1", {})  # type: ignore[union-attr]
+
+
+def test_recorded_value_is_kept() -> None:
+    session = Session.from_config(configure("ocf:pacemaker:HealthCPU", "-inf: #health-cpu eq red"))
+    recorded = session.run("node1", "cibadmin -Q").stdout.replace('value="green"', 'value="red"')
+    resumed = Session.from_config(recorded)
+    resumed.wait(60)
+    assert resumed.running()["app"] == []
+    assert "#health-cpu is red" in resumed.why("app").cause
+
+
+@pytest.mark.parametrize(
+    "rule", ["-inf: not_defined ready", "100: ready eq 1\nproperty symmetric-cluster=false"], ids=["ban", "opt-in"]
+)
+def test_attribute_of_an_unknown_agent_is_undetermined(rule: str) -> None:
+    config = parse_config(configure("ocf:acme:watcher", rule))
+    assert any("cannot know the node attribute ready" in line for line in config.list_warnings())
+    for explanation in (config.create_session().why("app"), config.create_explainer().why("app")):
+        assert explanation.cause.startswith("hasim cannot tell whether app would run")
+        assert "ready" in explanation.cause
+        assert explanation.remedies == ()
+
+
+def test_rule_is_blamed_without_a_stub() -> None:
+    session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
+    assert session.why("app").cause.startswith("app runs nowhere: ready is not set")
