@@ -13,6 +13,11 @@ from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
 """The maximum number of characters that the causes take up in the first line."""
+EXPECTED_SITUATIONS = (
+    *("here", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
+    *("instance.leaves", "node-", "removed"),
+)
+"""The prefixes of the situations that are not problems."""
 
 
 @dataclass(frozen=True)
@@ -143,8 +148,7 @@ class Explanation:
     @property
     def is_problem(self) -> bool:
         """Whether the resource or node is not in its expected state."""
-        expected = ("here", "moves", "starts", "restarts", "promotes", "demotes", "instance.leaves", "node-", "removed")
-        return not self.situation.startswith(expected)
+        return not self.situation.startswith(EXPECTED_SITUATIONS)
 
     @property
     def cause(self) -> str:

@@ -10,6 +10,7 @@ from hasim.i18n import translate
 from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Bundle, Resource
 from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.unpack.location import match_pattern
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _PROMOTION_ACTIONS = ("promote", "demote")
@@ -60,7 +61,7 @@ def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:
 
 def _is_promotable(resource: Resource) -> bool:
     top = resource.top
-    return top.promoted_max > 0 if isinstance(top, Bundle) else top.promotable
+    return (top.inner is not None and top.inner.promotable) if isinstance(top, Bundle) else top.promotable
 
 
 def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[list[Resource], str, str | None]]:
@@ -73,7 +74,8 @@ def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple
         yield resolve(cluster, constraint.get("first") or ""), "first-action", first
         yield resolve(cluster, constraint.get("then") or ""), "then-action", constraint.get("then-action") or first
     elif constraint.tag == "rsc_location":
-        targets = [location.resource for location in cluster.locations if location.id == constraint.id]
+        pattern = constraint.get("rsc-pattern")
+        targets = [target.resource for target in match_pattern(cluster, pattern)] if pattern else []
         for element in (constraint, *constraint.all("rule")):
             yield resolve(cluster, constraint.get("rsc") or "") or targets, "role", element.get("role")
     else:

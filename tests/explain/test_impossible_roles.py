@@ -52,6 +52,14 @@ def test_then_action_defaults_to_first_action() -> None:
     assert "then-action=promote" in lines[0]
 
 
+@pytest.mark.parametrize(("option", "count"), [("", 1), ('promoted-max="1"', 0)])
+def test_bundle_is_promotable_with_promoted_max(option: str, count: int) -> None:
+    cib = f"""<configuration><resources><bundle id="b"><podman image="i" {option}/><network control-port="3121"/>
+    <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></bundle></resources><constraints>
+    <rsc_location id="c" rsc="b" role="Promoted" node="node1" score="5"/></constraints></configuration>"""
+    assert len(find_impossible_roles(unpack_cluster(parse_config(cib).cib, 0))) == count
+
+
 def test_actual_problem_precedes_the_warning() -> None:
     text = RESOURCES + "colocation c inf: ip:Promoted dbs:Promoted\nrsc_defaults target-role=Stopped"
     first, second, *_ = parse_config(text).create_explainer().format_lines("ip")

@@ -71,7 +71,7 @@ def test_healthy_cluster_is_all_well() -> None:
     "fault",
     [
         {"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"},
-        {"at": "node1", "run": "crm resource move web node2"},
+        {"at": "node1", "run": "crm resource ban web node1"},
         {"at": "node1", "run": "crm resource param vip set cidr_netmask 25"},
         {"at": "node1", "run": "crm configure monitor vip 33s"},
     ],

@@ -71,6 +71,7 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     return translate("restarts.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
 
 
+_FAILURE_BANS = ("failures", "start-failed", "not-installed", "failed", "alone", "standby-on-fail")
 MAX_OTHER_NODES = 8
 """How many other nodes to examine; further nodes rarely add new causes."""
 
@@ -105,6 +106,8 @@ def explain_placement(
         allowed += [] if node_blockers else [node]
     causes = merge_causes(blockers)
     chain = search.scores.trace_dominant_cause(leaf.id, name)
+    if chain and chain[-1].kind is CauseKind.PROMOTION and not others:
+        chain = ()  # Every node has an instance, whatever its promotion score.
     if facts.is_status_assumed and chain and chain[-1].kind in (CauseKind.STICKINESS, CauseKind.PROMOTION):
         # These terms come from the assumed status, so only the configured preferences are reasons.
         terms = search.scores.get_breakdown(leaf.id, name).causes
@@ -118,7 +121,8 @@ def explain_placement(
     old_nodes = [node for node in state.current if node not in state.planned]
     failed = _find_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
-    if not (recovers and old_nodes and causes):  # a ban on the old node is more informative than the failure
+    is_banned = bool(recovers and old_nodes and causes)  # a ban on the old node is more informative than the failure
+    if not is_banned or (leaf.failed and not any(cause.key in _FAILURE_BANS for cause in causes)):
         parts = [*(failure.describe(lang) for failure in failed), *parts]
         causes = [*failed, *causes]
     restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
@@ -143,6 +147,17 @@ def explain_placement(
     return situation, fields, causes
 
 
+_SITUATION_BY_VERB = {
+    "Demote": ("demotes", "here.rebalanced"),
+    "Start": ("starts", "here.rebalanced"),
+    "Stop": ("instance.leaves", "here.rebalanced"),
+    "Move": ("moves.instance", "here.rebalanced"),
+    "Migrate": ("moves.instance", "here.rebalanced"),
+    "Reload": ("reloads", "here.reloadable"),
+}
+"""The situation for a verb of the transition summary, and the message to use if the scheduler gives no reason."""
+
+
 def _explain_other_change(
     search: BlockerSearch, instances: list[Primitive], failed: list[Cause], lang: str
 ) -> tuple[str, list[str], list[str]] | None:
@@ -159,8 +174,8 @@ def _explain_other_change(
             reasons = [cause.describe(lang) for cause in causes[:2]]
         else:
             reasons = []
-        fallback = describe_reason(row.reason, lang) if row.reason else translate("here.rebalanced", lang)
-        situation = {"Demote": "demotes", "Start": "starts", "Stop": "instance.leaves"}.get(row.verb, "moves.instance")
+        situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "here.unexplained"))
+        fallback = describe_reason(row.reason, lang) if row.reason else translate(key, lang)
         return situation, [row.origin or row.destination], reasons or [fallback]
     nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
     if nodes:
@@ -203,11 +218,9 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
     """Return the failures on the resource's current nodes: all that await recovery, and earlier monitor failures."""
     causes = []
     for failure in search.cluster.failures:
-        if (
-            failure.resource.name == leaf.name
-            and failure.node.name in state.current
-            and (failure.operation.interval_ms > 0 or failure.resource.failed)
-        ):
+        is_local_monitor = failure.node.name in state.current and failure.operation.interval_ms > 0
+        is_current = failure.node.name in state.current or failure.operation.operation.startswith("migrate")
+        if failure.resource.name == leaf.name and (is_local_monitor or (is_current and failure.resource.failed)):
             count = failures(leaf, failure.node)
             key = "recovers-again" if count > 1 else "recovers"
             if "stop" not in state.tasks and not failure.resource.failed:

@@ -62,14 +62,14 @@ def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
         for resource in resolve(cluster, name):
             yield _Target(resource)
     elif pattern is not None:
-        yield from _matching(cluster, pattern)
+        yield from match_pattern(cluster, pattern)
     else:
         for resource_set in resource_sets(cluster, element):
             for resource in set_members(cluster, resource_set):
                 yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
 
 
-def _matching(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
+def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
     """Return the top-level resources whose ids match; with a leading "!", those whose ids do not."""
     inverted = pattern.startswith("!")
     try:
