@@ -114,8 +114,10 @@ def test_fail_count_and_pending_operation_are_listed() -> None:
     [
         "primitive app ocf:acme:db\nclone apps app meta promotable=true",
         "primitive app Dummy meta resource-stickiness=100",
-        "primitive app Dummy\nprimitive p ocf:pacemaker:ping params host_list=gw\nclone ps p\n"
-        "location l app rule -inf: not_defined pingd or pingd lte 0",
+        (
+            "primitive app Dummy\nprimitive p ocf:pacemaker:ping params host_list=gw\nclone ps p\n"
+            "location l app rule -inf: not_defined pingd or pingd lte 0"
+        ),
         "primitive far ocf:pacemaker:remote\nprimitive app Dummy\nlocation l app inf: far",
     ],
 )
