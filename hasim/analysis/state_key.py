@@ -71,7 +71,12 @@ def normalize_machine(machine: Machine) -> Hashable:
         for interface in machine.interfaces
     )
     units = tuple(sorted((name, state.active) for name, state in machine.units.items() if state.active != "inactive"))
-    return (machine.power, machine.broken), _normalize_processes(machine.processes), addresses, units
+    return (
+        (machine.power, machine.broken, machine.storage_fenced),
+        _normalize_processes(machine.processes),
+        addresses,
+        units,
+    )
 
 
 @cache_by_identity(500)

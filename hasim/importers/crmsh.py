@@ -11,6 +11,8 @@ from hasim.cib import Cib, Element
 from hasim.cib.ids import is_id, sanitize_id
 from hasim.cib.secrets import mask_text
 from hasim.importers.errors import ConfigImportError
+from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS, parse_hostlist
+from hasim.session.scenarios.host_requirements import list_parameter_values
 from hasim.tools.crmsh.diagnostics import Severity
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load_statements
@@ -77,6 +79,10 @@ def find_mentioned_nodes(cib: Cib) -> tuple[str, ...]:
             names.append(element.get("value") or "")
         elif element.tag == "nvpair" and element.get("name") == "pcmk_host_list":
             names += re.split(r"[\s,;]+", (element.get("value") or "").strip())
+        elif element.get("class") == "stonith" and not (element.get("type") or "").startswith("fence_"):
+            names += (
+                name for text in list_parameter_values(element, *HOST_PARAMETERS) for name in parse_hostlist(text)
+            )
     return tuple(dict.fromkeys(name for name in names if name))
 
 

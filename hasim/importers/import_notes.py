@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
@@ -12,6 +11,8 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, has_message, translate
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
+from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
+from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
@@ -24,7 +25,6 @@ from hasim.session.scenarios.host_requirements import (
 from hasim.session.scenarios.restore_status import unpack_recorded_status
 from hasim.session.scenarios.sbd import infer_sbd_setup
 
-STORAGE_FENCING: Final = re.compile(r"stonith:(fence_scsi|fence_mpath)$")
 MAX_LISTED_IDS: Final = 6
 """Ids listed per note; the rest are only counted."""
 
@@ -33,6 +33,7 @@ INCOMPLETE_KEYS: Final = (
     "dropped",
     "part",
     "attribute.unknown",
+    "fencing.unknown",
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
@@ -48,6 +49,9 @@ ASSUMPTION_KEYS: Final = (
     "classes",
     "fencing",
     "fencing.storage",
+    "fencing.confirm",
+    "fencing.none",
+    "fencing.local",
     "fencing.loose",
     "sbd.disks",
     "sbd.diskless",
@@ -185,24 +189,27 @@ def _iter_sbd_notes(cib: Cib) -> Iterator[ImportNote]:
 
 
 def _iter_fencing_notes(needs: HostRequirements) -> Iterator[ImportNote]:
-    devices = [
-        device
-        for device in needs.primitives
-        if get_agent_name(device) in needs.stub_agents and device.get("class") == "stonith"
-    ]
-    if not devices:
-        return
-    agents = ", ".join(sorted({device.get("type") or "" for device in devices}))
-    yield ImportNote("fencing", "primitive", tuple(device.id for device in devices), {"agents": agents})
-    storage = tuple(device.id for device in devices if STORAGE_FENCING.match(get_agent_name(device)))
-    if storage:
-        yield ImportNote("fencing.storage", "primitive", storage)
-    names = ("pcmk_host_list", "pcmk_host_map")
-    loose = tuple(
-        device.id for device in devices if not any(list_parameter_values(device, *names)) and device.id not in storage
-    )
+    """Yield a note on each class of fence agents that stubs replace, and on each unknown agent."""
+    groups: dict[str, list[Element]] = {}
+    for device in needs.primitives:
+        if device.get("class") == "stonith" and get_agent_name(device) in needs.stub_agents:
+            agent_class = AGENT_CLASSES.get(device.get("type") or "")
+            groups.setdefault(_select_fencing_key(agent_class), []).append(device)
+    for key, devices in groups.items():
+        agents = ", ".join(sorted({device.get("type") or "" for device in devices}))
+        yield ImportNote(key, "primitive", tuple(device.id for device in devices), {"agents": agents})
+    names = ("pcmk_host_list", "pcmk_host_map", *HOST_PARAMETERS)
+    loose = tuple(device.id for device in groups.get("fencing", ()) if not any(list_parameter_values(device, *names)))
     if loose:
         yield ImportNote("fencing.loose", "primitive", loose)
+
+
+def _select_fencing_key(agent_class: FenceAgentClass | None) -> str:
+    if agent_class is None:
+        return "fencing.unknown"
+    if agent_class.dependency is FenceDependency.TARGET_OS:
+        return "fencing.local"
+    return "fencing" if agent_class.effect is FenceEffect.POWER else f"fencing.{agent_class.effect}"
 
 
 def _iter_remote_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportNote]:
@@ -241,7 +248,7 @@ def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportN
         yield ImportNote(key, "expression", ids, {"name": name, "typed": quote_command(name)})
 
 
-_WARNING_KEYS: Final = ("failed", "dropped", "part", "shown", "nodes.status", "nodes.guessed")
+_WARNING_KEYS: Final = ("failed", "dropped", "part", "shown", "nodes.status", "nodes.guessed", "fencing.unknown")
 """The notes about parts of the configuration that were skipped or guessed."""
 
 
@@ -260,7 +267,7 @@ def format_warnings(notes: Iterable[ImportNote], lang: str, *, runs: bool) -> li
     agents = [
         str(note.fields.get("agent") or note.fields["agents"])
         for note in all_notes
-        if note.key in ("stand-in", "fencing")
+        if note.key in ("stand-in", "fencing", "fencing.storage")
     ]
     if agents and runs:
         more = translate("own.more", lang, count=len(agents) - MAX_LISTED_IDS) if len(agents) > MAX_LISTED_IDS else ""

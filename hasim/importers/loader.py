@@ -28,7 +28,7 @@ def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | No
     except ConfigImportError as error:
         error.args = (error.describe(lang),)
         raise
-    if skipped := [note for note in config.notes if note.key in ("failed", "dropped")]:
+    if skipped := [note for note in config.notes if note.key in ("failed", "dropped", "fencing.unknown")]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
     return config
 

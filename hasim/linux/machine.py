@@ -171,6 +171,8 @@ class Machine:
     tmpfiles: tuple[str, ...] = ()
     broken: bool = False
     """It is off, and nothing switches it on before somebody has repaired it."""
+    storage_fenced: bool = False
+    """A fence device has revoked its access to shared storage."""
 
     @property
     def on(self) -> bool:

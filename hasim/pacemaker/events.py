@@ -377,6 +377,7 @@ class FenceAgentExited(NamedTuple):
     reason: str
     action: str
     cut: bool = False
+    may_retry: bool = True
 
 
 class WatchdogFencingAssumed(FenceTimer):

@@ -175,6 +175,7 @@ class ServingPrimitives(NamedTuple):
 
     serving: frozenset[str] = frozenset()
     promoted: frozenset[str] = frozenset()
+    storage_fenced: bool = False
 
 
 def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
@@ -183,7 +184,7 @@ def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrim
         return ServingPrimitives()
     serving = [part for part in parts if part.is_serving(machine)]
     promoted = (part.id for part in serving if part.is_promoted(machine))
-    return ServingPrimitives(frozenset(part.id for part in serving), frozenset(promoted))
+    return ServingPrimitives(frozenset(part.id for part in serving), frozenset(promoted), machine.storage_fenced)
 
 
 def assess_service(
@@ -193,7 +194,7 @@ def assess_service(
 
     A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
     promoted instance. The service is up (`ServiceState.well`) if there is such a machine, unless two machines hold the
-    same address or write the same data.
+    same address or write the same data. A machine that is fenced from storage can neither read nor write data.
     """
     needed = {part.id for part in service.parts}
     connected = tuple(name for name in activity if name not in unplugged)
@@ -203,10 +204,12 @@ def assess_service(
         return ServiceState(
             tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
         )
-    providers = tuple(name for name in connected if needed and needed <= activity[name].serving)
+    has_data = any(part.kind is ServicePartKind.DATA for part in service.parts)
+    usable = tuple(name for name, state in activity.items() if not (has_data and state.storage_fenced))
+    providers = tuple(name for name in connected if name in usable and needed and needed <= activity[name].serving)
     for kind in () if service.clone else ServicePartKind:
         # An unplugged machine can still write to a shared disk.
-        candidates = tuple(activity) if kind is ServicePartKind.DATA else connected
+        candidates = usable if kind is ServicePartKind.DATA else connected
         for part in (part for part in service.parts if part.kind is kind):
             holders = tuple(name for name in candidates if part.id in activity[name].serving)
             if len(holders) > 1:
@@ -218,6 +221,7 @@ def has_same_resources(old: Machine, new: Machine) -> bool:
     """Return whether a machine has changed so little, such as in its logs, that the same resources must run on it."""
     return old is new or (
         old.power is new.power
+        and old.storage_fenced == new.storage_fenced
         and old.processes is new.processes
         and old.interfaces is new.interfaces
         and old.units is new.units

@@ -20,8 +20,8 @@ from hasim.pacemaker.fencing.agents import (
     PAUSE,
     FenceCall,
     FenceResult,
-    find_fence_agent,
 )
+from hasim.pacemaker.fencing.stubs import find_fence_agent
 
 NOT_EXECUTED = 4
 """The execution status of an operation that could not be requested."""

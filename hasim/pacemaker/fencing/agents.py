@@ -5,7 +5,7 @@ To add one, write a subclass of :class:`FenceAgent` and enter it in :data:`FENCE
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
@@ -28,6 +28,8 @@ LOGIN, SWITCH = 80, 1000
 """Durations in ms: a login to the device; from "off" until the device confirms that the power is off."""
 DEFAULT_RETRIES, PAUSE = 2, 1000
 """How often an action is tried in all unless pcmk_ACTION_retries is set, and the pause in ms between attempts."""
+NEVER = 10**9
+"""The duration in ms of an action that ends only by Pacemaker's timeout."""
 UNREACHABLE = "Failed: Unable to connect/login to fencing device"
 NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
 
@@ -65,11 +67,13 @@ class FenceAgent:
 
     ``lists`` is true if the device can list its targets, ``in_two_steps`` if a reboot is an off followed by an
     on, and ``by_target`` if only the target itself can use the device while the others wait.
+    ``needs_unfencing`` is true if only unfencing reverses an off, so that a reboot has no on phase.
     """
 
     lists: ClassVar[bool] = True
     in_two_steps: ClassVar[bool] = True
     by_target: ClassVar[bool] = False
+    needs_unfencing: ClassVar[bool] = False
 
     def find_problem(self, use: FenceCall) -> str:
         """Return why the device cannot be used from that node; "" if it can."""
@@ -244,38 +248,6 @@ class FenceDummy(NoOpFenceAgent):
         return "Failed: Timed out waiting to power OFF" if use.parameters.get("type") == "fail" else ""
 
 
-class StubFenceAgent(FenceAgent):
-    """Replaces any fence agent that hasim does not model or whose hardware it does not have; it can fence every node.
-
-    If the device has an address of the simulated network, that address must answer, so that the device can be made to
-    fail.
-    """
-
-    def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used: only if its address does not answer."""
-        address = use.get_parameter("ip", "ipaddr")
-        there = address not in use.stage.network.hosts or use.stage.network.is_host_reachable(use.node, address)
-        return "" if there else UNREACHABLE
-
-    def find_victim(self, use: FenceCall) -> str:
-        """Return the target itself, whatever name the device has for it."""
-        return use.target if use.target in use.stage.nodes else ""
-
-    def list_targets(self, use: FenceCall) -> list[str]:
-        """Return all nodes."""
-        return list(use.stage.nodes)
-
-
-class StubBmcAgent(StubFenceAgent):
-    """The stub for BMC agents, which fails once its server has broken down."""
-
-    def find_problem(self, use: FenceCall) -> str:
-        """Return why the device cannot be used: its address does not answer, or its server has broken down."""
-        name = use.target or use.get_parameter("pcmk_host_list")
-        server = use.stage.machines.get(name)
-        return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
-
-
 class WatchdogAgent(NoOpFenceAgent):
     """The implicit device for self-fencing by watchdog, optionally limited by pcmk_host_list."""
 
@@ -366,16 +338,3 @@ FENCE_AGENTS: Mapping[str, FenceAgent] = {
     "fence_watchdog": WatchdogAgent(),
 }
 """All fence agents by their names in the configuration (``stonith:NAME``)."""
-BMC_AGENTS = (
-    *("fence_ipmilan", "fence_idrac", "fence_ilo", "fence_imm", "fence_drac", "fence_rsa", "fence_rsb", "fence_amt"),
-    *("fence_redfish", "external/ipmi", "external/riloe", "external/drac", "external/ibmrsa", "ipmilan"),
-)
-"""Name prefixes of the agents that use a BMC."""
-_STUB, _BMC_STUB = StubFenceAgent(), StubBmcAgent()
-
-
-def find_fence_agent(type_: str, stub_agents: Collection[str] = ()) -> FenceAgent | None:
-    """Return the named agent, a stub if ``stub_agents`` has ``stonith:NAME``, or None if it is not installed."""
-    if f"stonith:{type_}" in stub_agents:
-        return _BMC_STUB if type_.startswith(BMC_AGENTS) else _STUB
-    return FENCE_AGENTS.get(type_)

@@ -17,8 +17,9 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall, find_fence_agent
+from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall
 from hasim.pacemaker.fencing.state import FenceAttempt, FenceOperation, list_fencers
+from hasim.pacemaker.fencing.stubs import find_fence_agent
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.resource_attributes import ancestry, parameters
 from hasim.pacemaker.scheduler.roles import Role
@@ -278,8 +279,24 @@ def _plan_level(stage: MutableCluster, operation: FenceOperation, names: Sequenc
         return ()
     if operation.action != "reboot" or len(names) == 1:
         return tuple(steps)
-    phases = [_list_attempts(stage, operation, name, action) for action in ("off", "on") for name in names]
-    return tuple(phases)
+    devices = list_configured_devices(stage, operation.owner)
+    stay_off = {device.id for device in devices if device.agent is not None and device.agent.needs_unfencing}
+    phases = [(name, "off") for name in names] + [(name, "on") for name in names if name not in stay_off]
+    return tuple(_list_attempts(stage, operation, name, action) for name, action in phases)
+
+
+def compute_total_timeout(stage: MutableCluster, operation: FenceOperation) -> int:
+    """Return the time limit of an operation in ms: the sum of the timeouts of all devices that it may try.
+
+    See ``get_op_total_timeout`` in daemons/fenced/fenced_remote.c.
+    """
+    node, target = operation.owner, operation.target
+    devices = {device.id: device for device in list_configured_devices(stage, node)}
+    names = [name for level in read_topology(stage, node, target).values() for name in level] or [
+        name for name, device in devices.items() if can_fence(stage, node, device, target)
+    ]
+    total = sum(devices[name].timeout(operation.action, operation.timeout) for name in names if name in devices)
+    return max(total, operation.timeout)
 
 
 def _list_attempts(

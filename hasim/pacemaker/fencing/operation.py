@@ -18,8 +18,14 @@ from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.fencing.agents import PAUSE, UNREACHABLE
-from hasim.pacemaker.fencing.devices import build_call, find_device, list_configured_devices, plan_next_level
+from hasim.pacemaker.fencing.agents import NEVER, PAUSE, UNREACHABLE
+from hasim.pacemaker.fencing.devices import (
+    build_call,
+    compute_total_timeout,
+    find_device,
+    list_configured_devices,
+    plan_next_level,
+)
 from hasim.pacemaker.fencing.state import (
     FenceAttempt,
     FenceOperation,
@@ -71,6 +77,8 @@ QUERY, LIST, REPLY, BUSY = 5, 100, 5, 100
 """Durations of a query, of listing a device's targets, of a reply, and of the wait for a busy device, in ms."""
 PATIENCE = 1.2
 """The factor by which an operation may exceed the timeout of its actions."""
+RETRY_WINDOW = 0.7
+"""The fraction of its timeout after which a failed action is not repeated (``update_remaining_timeout``)."""
 NO_DEVICE = "No fence device"
 HUMAN = "a human"
 """The `delegate` of a manual confirmation."""
@@ -236,9 +244,12 @@ def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]
     call = operation.id, attempt.device, attempt.peer
     if effect.after > limit:
         reason = f"Timer expired: agent did not complete within {limit // 1000}s"
-        stage.schedule(limit, events.FenceAgentExited(*call, reason, action=""), event.node)
+        reason += f"; {effect.reason}" if effect.after >= NEVER else ""
+        stage.schedule(limit, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
     elif effect.reason or action != "reboot" or not device.agent.in_two_steps:
-        stage.schedule(effect.after, events.FenceAgentExited(*call, effect.reason, action), event.node)
+        may_retry = effect.after * operation.attempt < limit * RETRY_WINDOW
+        exited = events.FenceAgentExited(*call, effect.reason, action, may_retry=may_retry)
+        stage.schedule(effect.after, exited, event.node)
     else:
         stage.schedule(effect.after // 2, events.FencePowerCut(*call, effect.after - effect.after // 2), event.node)
 
@@ -283,9 +294,10 @@ def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.FenceAgent
         reason = "" if event.data.cut else error
     _log_attempt(stage, operation, attempt, reason)
     device = find_device(stage, attempt.peer, attempt.device)
+    has_retries = device is not None and operation.attempt < device.tries(attempt.action)
     if not reason:
         _handle_success(stage, operation)
-    elif device and operation.attempt < device.tries(attempt.action) and not _is_out_of_time(stage, operation):
+    elif has_retries and event.data.may_retry and not _is_out_of_time(stage, operation):
         _start_attempt(stage, operation)
     else:
         _handle_failure(stage, operation, reason)
@@ -313,7 +325,7 @@ def _log_attempt(stage: MutableCluster, operation: FenceOperation, attempt: Fenc
 
 
 def _is_out_of_time(stage: MutableCluster, operation: FenceOperation) -> bool:
-    return stage.time - operation.begun >= operation.timeout * PATIENCE
+    return stage.time - operation.begun >= compute_total_timeout(stage, operation) * PATIENCE
 
 
 def _handle_success(stage: MutableCluster, operation: FenceOperation) -> None:

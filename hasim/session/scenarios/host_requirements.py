@@ -128,9 +128,11 @@ class HostRequirements:
             for text in list_parameter_values(primitive, "host_list")
             for word in text.split()
         )
-        fences = (primitive for primitive in self.primitives if primitive.get("class") == "stonith")
+        fences = [primitive for primitive in self.primitives if primitive.get("class") == "stonith"]
+        lists = (text for device in fences for text in list_parameter_values(device, "ping_targets"))
+        heuristics = (word.strip() for text in lists for word in text.split(","))
         devices = (text for device in fences for text in list_parameter_values(device, "ip", "ipaddr"))
-        return frozenset({*pinged, *devices} - {""})
+        return frozenset({*pinged, *heuristics, *devices} - {""})
 
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
