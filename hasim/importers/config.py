@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import re
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
 from datetime import UTC, tzinfo
 from enum import StrEnum
 from functools import cached_property
-from typing import Final
+from typing import Any, Final
 
 from hasim.cib import Cib, CibError, Dialect, Unsupported
 from hasim.cib.ids import find_invalid_ids
@@ -16,6 +18,7 @@ from hasim.cib.xml import COMMENT
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.cib_xml import recompute_digests
+from hasim.importers.corosync_conf import import_corosync_conf, iter_setting_notes, iter_stack_notes, list_named_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference, format_differences
 from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
@@ -27,6 +30,7 @@ from hasim.importers.import_notes import (
     iter_static_notes,
     iter_status_notes,
 )
+from hasim.importers.pcs_corosync import StackSettings
 from hasim.importers.scheduler_forecast import (
     SchedulerForecast,
     forecast_transition,
@@ -36,7 +40,8 @@ from hasim.importers.scheduler_forecast import (
 )
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
-from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, is_host_name
+from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, is_host_name, list_members
+from hasim.session.scenarios.sbd import validate_sbd_variables
 from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.schema import CibSchema
 
@@ -47,6 +52,8 @@ MAX_PRIMITIVES: Final = 4_000
 MAX_QUOTED_LENGTH: Final = 160
 """Characters of a skipped line that are quoted in a note."""
 
+_STACK_COMMENT: Final = re.compile(r"<!-- hasim stack options: (\{.*\}) -->")
+"""The comment in which `ImportedConfig.dump_sanitized` stores the settings that a CIB cannot hold."""
 _COMMENT_START: Final = re.compile(r"(?m)<!--|^\s*#")
 
 
@@ -75,6 +82,8 @@ class ImportedConfig:
         What was guessed, skipped or replaced.
     sanitized : hasim.cib.Cib or None
         The configuration without secrets, comments and surrounding text; None if the input had none of these.
+    stack_options : mapping
+        The ``corosync_conf`` and ``sbd`` arguments for `Session`, if the input has such settings.
 
     Examples
     --------
@@ -89,6 +98,7 @@ class ImportedConfig:
     dialect: Dialect
     notes: tuple[ImportNote, ...]
     sanitized: Cib | None = None
+    stack_options: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def nodes(self) -> tuple[str, ...]:
@@ -130,7 +140,7 @@ class ImportedConfig:
         """
         if self.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
-        return Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang)
+        return Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang, **self.stack_options)
 
     def dump_sanitized(self) -> str | None:
         """Return text that is safe to store in place of the input.
@@ -143,7 +153,8 @@ class ImportedConfig:
         if self.sanitized is None:
             return None
         if self.format is not ConfigFormat.CRM:
-            return self.sanitized.text()
+            options = json.dumps(dict(self.stack_options)).replace("--", "-\\u002d")
+            return self.sanitized.text() + (f"<!-- hasim stack options: {options} -->\n" if self.stack_options else "")
         return (
             format_configuration(
                 self.sanitized.configuration, CibSchema(self.sanitized.root.get("validate-with") or "")
@@ -217,7 +228,9 @@ class ImportedConfig:
         return forecast_transition(self.cib, dead=dead, down=down)
 
 
-def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConfig:
+def parse_config(
+    data: str | bytes, nodes: tuple[str, ...] = (), corosync_conf: str | bytes | None = None
+) -> ImportedConfig:
     """Parse a cluster configuration, detecting its format.
 
     Parameters
@@ -227,6 +240,8 @@ def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConf
         commands. Bytes may be compressed with gzip or bzip2.
     nodes : tuple of str, optional
         All cluster nodes. By default, those that `data` defines or mentions, or node1 and node2.
+    corosync_conf : str or bytes, optional
+        The content of the cluster's corosync.conf. It takes precedence over the Corosync settings in `data`.
 
     Returns
     -------
@@ -247,16 +262,20 @@ def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConf
     """
     detected = detect_format(data)
     notes: list[ImportNote] = []
+    settings = StackSettings()
+    conf = None if corosync_conf is None else _decode_conf(corosync_conf)
+    listed = list_named_nodes(conf or "")
     if detected.format is ConfigFormat.CRM:
         cib, guessed = crmsh.parse_statements(detected.text)
         if detected.dropped:
             notes.append(_note_skipped_lines("dropped", "line", detected.dropped))
     elif detected.format is ConfigFormat.SCRIPT:
-        (cib, failed), guessed = pcs_commands.run_script(detected.text, nodes), ()
+        names = nodes or (listed if pcs_commands.find_nodes(detected.text) == crmsh.DEFAULT_NODES else ())
+        (cib, failed), guessed = pcs_commands.run_script(detected.text, names, settings), ()
         if failed:
             notes.append(_note_skipped_lines("failed", "command", failed))
     elif detected.format is ConfigFormat.PCS:
-        cib, unparsed = pcs_config.parse_pcs_config(detected.text)
+        cib, unparsed = pcs_config.parse_pcs_config(detected.text, settings)
         notes.append(ImportNote("shown" if cib.crm_config.children else "part", "pcs config"))
         if unparsed:
             notes.append(_note_skipped_lines("dropped", "line", unparsed))
@@ -270,13 +289,59 @@ def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConf
             notes.append(ImportNote("nodes.status", "node", from_status))
         guessed = () if from_status or cib.nodes.all("node") else crmsh.find_mentioned_nodes(cib) or crmsh.DEFAULT_NODES
         cib = cib_xml.upgrade_failcounts(crmsh.add_nodes(cib, guessed))
+    if not nodes and (guessed == crmsh.DEFAULT_NODES or set(list_members(cib) or ()) <= set(listed)):
+        nodes = listed
     if nodes:
         cib = _complete_nodes(cib.with_section(cib.nodes.with_children(())) if guessed else cib, nodes)
     elif guessed:
         notes.append(ImportNote("nodes.guessed", "node", guessed))
+    if detected.format is ConfigFormat.CRM:
+        cib = crmsh.expand_topology(cib, detected.text)
     bare = detected.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
     bare = bare and detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
-    return _validate_config(detected.format, cib, notes, bare)
+    config = _validate_config(detected.format, cib, notes, bare)
+    return _add_stack_options(config, settings, conf, _read_stored_options(detected.text))
+
+
+def _decode_conf(data: str | bytes) -> str:
+    try:
+        return decode_text(data)
+    except ConfigImportError:
+        raise ConfigImportError("corosync-conf", error="it is empty or not a text file") from None
+
+
+def _read_stored_options(text: str) -> dict[str, Any]:
+    """Return the options that `ImportedConfig.dump_sanitized` has appended to a CIB."""
+    match = _STACK_COMMENT.search(text)
+    try:
+        return dict(json.loads(match[1])) if match is not None else {}
+    except ValueError as error:
+        raise ConfigImportError("corosync-conf", error=error) from None
+
+
+def _add_stack_options(
+    config: ImportedConfig, settings: StackSettings, conf: str | None, stored: Mapping[str, Any]
+) -> ImportedConfig:
+    """Add the Corosync and SBD settings, taken from a corosync.conf if there is one, and the notes on them."""
+    members = list_members(config.cib) or ()
+    settings.apply_tie_breaker(len(members))
+    text = conf or settings.format_conf(members) or str(stored.get("corosync_conf", ""))
+    if config.mode is not ImportMode.LIVE:
+        unused = iter_setting_notes("corosync.unsupported", ["corosync.conf"] if text else [])
+        return replace(config, notes=(*config.notes, *unused))
+    sbd = stored.get("sbd", settings.sbd)
+    try:
+        options: dict[str, Any] = {} if sbd is None else {"sbd": validate_sbd_variables(sbd)}
+    except ValueError as error:
+        raise ConfigImportError("corosync-conf", error=error) from None
+    skipped = [line for line in settings.unsupported if conf is None or "corosync.conf" not in line]
+    notes = list(iter_setting_notes("corosync.unsupported", skipped))
+    if text:
+        options["corosync_conf"], conf_notes = import_corosync_conf(text, config.cib, config.dialect)
+        notes += conf_notes
+    key = "corosync.file" if conf else "corosync.pcs" if text else "corosync"
+    notes += iter_stack_notes(config.cib, config.dialect, options.get("corosync_conf", ""), options.get("sbd"), key)
+    return replace(config, notes=(*config.notes, *notes), stack_options=options)
 
 
 def _complete_nodes(cib: Cib, nodes: tuple[str, ...]) -> Cib:

@@ -43,6 +43,16 @@ def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
     return add_guessed_nodes(_fix_nvpair_ids(draft.cib))
 
 
+def expand_topology(cib: Cib, text: str) -> Cib:
+    """Apply a ``fencing_topology`` without targets to the nodes, which were unknown when `text` was parsed."""
+    topology = cib.configuration.first("fencing-topology")
+    if topology is None or topology.children:
+        return cib
+    draft = DraftCib(Cib.empty().with_section(cib.nodes))
+    load_statements(draft, text)
+    return cib.with_section(draft.cib.section("fencing-topology"))
+
+
 def add_guessed_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     """Add the mentioned or default nodes to a CIB that has none. Return the CIB and the added names."""
     if cib.nodes.all("node"):

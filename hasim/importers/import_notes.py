@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Cib
+from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, has_message, translate
 from hasim.linux.shell_quoting import quote_command
@@ -23,7 +23,6 @@ from hasim.session.scenarios.host_requirements import (
     list_parameter_values,
 )
 from hasim.session.scenarios.restore_status import unpack_recorded_status
-from hasim.session.scenarios.sbd import infer_sbd_setup
 
 MAX_LISTED_IDS: Final = 6
 """Ids listed per note; the rest are only counted."""
@@ -34,6 +33,7 @@ INCOMPLETE_KEYS: Final = (
     "part",
     "attribute.unknown",
     "fencing.unknown",
+    "corosync.unsupported",
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
@@ -56,6 +56,9 @@ ASSUMPTION_KEYS: Final = (
     "sbd.disks",
     "sbd.diskless",
     "corosync",
+    "corosync.pcs",
+    "corosync.file",
+    "corosync.ignored",
 )
 """Notes that ``hasim check`` lists as assumptions, in this order."""
 
@@ -125,11 +128,9 @@ def iter_live_notes(cib: Cib) -> Iterator[ImportNote]:
     yield from _iter_agent_notes(needs)
     yield from _iter_fencing_notes(needs)
     yield from _iter_remote_notes(cib, needs)
-    yield from _iter_sbd_notes(cib)
     yield from _iter_network_notes(needs)
     yield from iter_status_notes(cib, live=True)
     yield from _iter_attribute_notes(cib, needs)
-    yield ImportNote("corosync", "corosync.conf")
 
 
 def iter_common_notes(cib: Cib) -> Iterator[ImportNote]:
@@ -175,17 +176,6 @@ def _iter_agent_notes(needs: HostRequirements) -> Iterator[ImportNote]:
     if units:
         ids = tuple(primitive.id for primitive in needs.primitives if primitive.get("type") in units)
         yield ImportNote("units", "primitive", ids)
-
-
-def _iter_sbd_notes(cib: Cib) -> Iterator[ImportNote]:
-    """Yield a note on the assumed SBD setup."""
-    sbd = infer_sbd_setup(cib)
-    if sbd is None:
-        return
-    if sbd.disks:
-        yield ImportNote("sbd.disks", "sbd", (), {"disks": ", ".join(sbd.disks)})
-    else:
-        yield ImportNote("sbd.diskless", "sbd", (), {"seconds": sbd.timeout})
 
 
 def _iter_fencing_notes(needs: HostRequirements) -> Iterator[ImportNote]:
@@ -248,7 +238,16 @@ def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportN
         yield ImportNote(key, "expression", ids, {"name": name, "typed": quote_command(name)})
 
 
-_WARNING_KEYS: Final = ("failed", "dropped", "part", "shown", "nodes.status", "nodes.guessed", "fencing.unknown")
+_WARNING_KEYS: Final = (
+    "failed",
+    "dropped",
+    "part",
+    "shown",
+    "nodes.status",
+    "nodes.guessed",
+    "fencing.unknown",
+    "corosync.unsupported",
+)
 """The notes about parts of the configuration that were skipped or guessed."""
 
 

@@ -17,18 +17,25 @@ from hasim.session.errors import check_name
 from hasim.session.scenarios.header_validation import validate_nodes
 
 
-def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | None, lang: str) -> ImportedConfig:
+def import_config(
+    source: str | bytes | PathLike[str],
+    nodes: Sequence[str] | None,
+    lang: str,
+    corosync_conf: str | bytes | PathLike[str] | None = None,
+) -> ImportedConfig:
     """Import a configuration that can be simulated, and warn about the lines that were skipped."""
     check_name("language", lang, LANGUAGES, "en")
-    data = source if isinstance(source, str | bytes) else read_bytes(fspath(source))
+    data, conf = _read_source(source), None if corosync_conf is None else _read_source(corosync_conf)
     try:
-        config = parse_config(data, () if nodes is None else validate_nodes(nodes))
+        config = parse_config(data, () if nodes is None else validate_nodes(nodes), conf)
         if config.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
     except ConfigImportError as error:
         error.args = (error.describe(lang),)
         raise
-    if skipped := [note for note in config.notes if note.key in ("failed", "dropped", "fencing.unknown")]:
+    if skipped := [
+        note for note in config.notes if note.key in ("failed", "dropped", "fencing.unknown", "corosync.unsupported")
+    ]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
     return config
 
@@ -37,3 +44,7 @@ def warn_about_differences(config: ImportedConfig, world: World, lang: str) -> N
     """Warn if the newly imported `world` does not end up as the scheduler predicts."""
     if differences := ForecastComparison(config.cib, world).differences:
         warnings.warn("\n".join(format_differences(differences, lang)), stacklevel=3)
+
+
+def _read_source(source: str | bytes | PathLike[str]) -> str | bytes:
+    return source if isinstance(source, str | bytes) else read_bytes(fspath(source))

@@ -10,6 +10,8 @@ from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
+from hasim.importers.pcs_corosync import StackSettings
+from hasim.pacemaker.daemons.election import put_property
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 from hasim.session.scenarios.header_validation import MAX_NODES, is_host_name
@@ -19,6 +21,11 @@ _COMMAND: Final = re.compile(
     rf"\s*({SUDO})?(/usr/sbin/)?pcs\s+(-\S+\s+(\S+\s+)?)?"
     r"(resource|stonith|constraint|property|node|tag|alert|acl)\s+\S"
 )
+_STACK_COMMAND: Final = re.compile(rf"\s*({SUDO})?(/usr/sbin/)?pcs\s+(quorum|cluster\s+(setup|config|link))\s")
+_STACK_FILE_EDIT: Final = re.compile(
+    r"(?m)^[^#\n]*(?:>\s*|\b(?:sed\s+-i|tee|vim?|nano)\b.*)\S*(?:corosync\.conf|/(?:sysconfig|default)/sbd)\b.*"
+)
+"""A command that edits the settings of Corosync or SBD directly."""
 _REWRITES: Final = tuple(
     (re.compile(pattern, re.MULTILINE), instead)
     for pattern, instead in (
@@ -44,7 +51,10 @@ _MEMBERS: Final = (
     re.compile(r"\bpcs\s+(?:host|cluster)\s+auth\s(.*)"),
 )
 """Commands that list the cluster members; ``auth`` may also list remote nodes."""
-_OPTION: Final = re.compile(r"""(?<!\S)(?:-[up]\s*|--name[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)-\S+|\S+=\S*""")
+_VALUE_OPTIONS: Final = r"name|join|consensus|token|transport|rrpmode|(?:addr|mcast|mcastport|ttl)[01]|\w+_\w+"
+_OPTION: Final = re.compile(
+    rf"""(?<!\S)(?:-[up]\s*|--(?:{_VALUE_OPTIONS})[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)-\S+|\S+=\S*"""
+)
 _MEMBERS_END: Final = re.compile(r"[;&|#]|(?<!\S)(?:transport|totem|quorum|link)\s")
 _VARIABLE: Final = re.compile(r"""(?m)^\s*(?:export\s+)?([A-Za-z_]\w*)=("[^"\n]*"|'[^'\n]*'|[^\s;]+)\s*(?:$|;|\#)""")
 _REMOTE: Final = re.compile(r"\bpcs\s+cluster\s+node\s+add-(?:remote|guest)\s+([\w.-]+)")
@@ -57,6 +67,8 @@ _NODE_MENTIONS: Final = (
 """Other places where commands name nodes."""
 _FILE: Final = "/root/own.xml"
 _FAILED: Final = "hasim: failed: "
+_STACK_FILE: Final = "/root/stack-commands"
+"""The tab-separated arguments of each command that configures Corosync or SBD."""
 _SYNTAX_ERROR: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
 """An error that aborts the shell, caused for example by an apostrophe in prose."""
 _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-z])'(?=(?:t|s|d|m|re|ve|ll)(?:[\s.,;:!?)]|$))")
@@ -75,7 +87,9 @@ pcs() {{
   case "$1 $2" in
     "cluster cib"|"cluster cib-push") ;;
     "cluster node") case "$3" in *-remote|*-guest) ;; *) return 0 ;; esac ;;
-    "cluster "*|"host "*|"quorum "*|"pcsd "*|"stonith sbd"|"status "*|"status") return 0 ;;
+    "cluster setup"|"cluster config"|"cluster link"|"quorum "*|"stonith sbd")
+      printf '%s\\t' "$@" >> {_STACK_FILE}; echo >> {_STACK_FILE}; return 0 ;;
+    "cluster "*|"host "*|"pcsd "*|"status "*|"status") return 0 ;;
     *" cleanup"|*" refresh"|*" failcount"|"resource relocate"|"resource restart"|"resource debug-"*) return 0 ;;
     "stonith fence"|"stonith confirm"|"stonith history") return 0 ;;
   esac
@@ -102,7 +116,7 @@ def _keep_pcs_commands(text: str) -> str:
     """Keep only the pcs commands of a text that also contains prose."""
     kept: list[str] = []
     for line in text.split("\n"):
-        if _COMMAND.match(line) or (kept and kept[-1].endswith("\\")):
+        if _COMMAND.match(line) or _STACK_COMMAND.match(line) or (kept and kept[-1].endswith("\\")):
             kept.append(line)
     return "\n".join(kept)
 
@@ -138,12 +152,17 @@ def _iter_failures(stderr: str) -> Iterator[str]:
             error = error or line.removeprefix("Error: ")
 
 
-def run_script(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ...]]:
-    """Return the resulting CIB and the failed commands. Raise ConfigImportError if no resource is created."""
+def run_script(
+    script: str, nodes: tuple[str, ...] = (), settings: StackSettings | None = None
+) -> tuple[Cib, tuple[str, ...]]:
+    """Return the resulting CIB and the failed commands, and add the Corosync and SBD options to `settings`.
+
+    Raise ConfigImportError if no resource is created.
+    """
     for pattern, replacement in _REWRITES:
         script = pattern.sub(replacement, script)
     script = re.sub(r"(?m)^(?!.*\bpcs\s).+", lambda line: _APOSTROPHE.sub("", line[0]), script)
-    candidates: list[tuple[Cib, tuple[str, ...]]] = []
+    candidates: list[tuple[Cib, tuple[str, ...], str]] = []
     error = ""
     for text in dict.fromkeys((script, _keep_pcs_commands(script))):
         names = nodes or find_nodes(text)
@@ -158,9 +177,16 @@ def run_script(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str
         error = error or next(iter(failed), "")
         written = session.run(node, f"cat {_FILE}").stdout
         if written.strip() and (cib := Cib.parse(written)).resources.children:
-            candidates.append((cib, failed))
+            candidates.append((cib, failed, session.run(node, f"cat {_STACK_FILE}").stdout))
             if not syntax_errors:
                 break
     if not candidates:
         raise ConfigImportError("commands", error=mask_text(error) or "?")
-    return max(reversed(candidates), key=lambda candidate: len(list_primitives(candidate[0])))
+    cib, failed, commands = max(reversed(candidates), key=lambda candidate: len(list_primitives(candidate[0])))
+    settings = settings or StackSettings()
+    for line in commands.splitlines():
+        settings.run_command(line.removesuffix("\t").split("\t"))
+    settings.unsupported += [line.strip() for line in _STACK_FILE_EDIT.findall(script)]
+    if settings.sbd is not None:  # The DC sets this property when it finds sbd running.
+        cib = cib.with_section(put_property(cib.crm_config, "have-watchdog", "true"))
+    return cib, failed

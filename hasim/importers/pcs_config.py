@@ -14,6 +14,7 @@ from hasim.importers.crmsh import PROMPT
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_outline, parse_pairs, split_id
 from hasim.importers.pcs_constraints import allocate_id, parse_constraints, parse_rule
+from hasim.importers.pcs_corosync import StackSettings
 
 RESOURCE_LINE: Final = re.compile(r"(?m)^\s*Resource: \S+ \(.*\bclass=")
 """A line that identifies this format."""
@@ -37,13 +38,18 @@ _TARGET: Final = re.compile(r"(?:Target|Node)(?: \((\w+)\))?: (.*)")
 _LEVEL: Final = re.compile(r"Level (\d+) - (.+)")
 
 
-def parse_pcs_config(text: str) -> tuple[Cib, tuple[str, ...]]:
-    """Return the CIB and the unparsed lines. Raise ConfigImportError if no resource can be parsed."""
+def parse_pcs_config(text: str, settings: StackSettings | None = None) -> tuple[Cib, tuple[str, ...]]:
+    """Return the CIB and the unparsed lines, and add the quorum options to `settings`.
+
+    Raise ConfigImportError if no resource can be parsed.
+    """
     parser = _PcsConfigParser()
     before, shown = _split_preamble(text.expandtabs())
     lines = [line for line in (*parse_outline(before), *parse_outline(shown)) if not PROMPT.match(line.text)]
     for line in lines:
         parser.read_section(line)
+        if line.label == "Quorum" and settings is not None:
+            settings.read_quorum_section(line)
     cib = parser.build_cib(lines)
     parsed_ids = {element.id for element in cib.resources.walk() if element.tag == "primitive"}
     lost = [id for id in (line[0].split()[1] for line in RESOURCE_LINE.finditer(text)) if id not in parsed_ids]

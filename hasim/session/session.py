@@ -139,6 +139,10 @@ class Session(VerbMixin):
         Time zone of the machines.
     links : {1, 2}, default 1
         Number of networks between the nodes.
+    corosync_conf : str, optional
+        Text of the corosync.conf, for the scenario "own". Its addresses are replaced with those of the machines.
+    sbd : mapping of str to str, optional
+        Variables of /etc/sysconfig/sbd, such as ``SBD_WATCHDOG_TIMEOUT``, for the scenario "own". Enables SBD.
 
     Raises
     ------
@@ -169,6 +173,8 @@ class Session(VerbMixin):
         start: str | None = None,
         timezone: str | None = None,
         links: int | None = None,
+        corosync_conf: str | None = None,
+        sbd: Mapping[str, str] | None = None,
     ) -> None:
         """Build the initial state of the scenario."""
         options: dict[str, Any] = {
@@ -178,7 +184,8 @@ class Session(VerbMixin):
             "lang": lang,
             "nodes": nodes,
         }
-        options |= {"remotes": remotes, "links": links}
+        options |= {"remotes": remotes, "links": links, "corosync_conf": corosync_conf}
+        options |= {"sbd": dict(sbd) if isinstance(sbd, Mapping) else sbd}
         options |= {"cib": cib, "configure": configure}
         header = {
             "hasim": 1,
@@ -193,6 +200,7 @@ class Session(VerbMixin):
         source: str | bytes | PathLike[str],
         *,
         nodes: Sequence[str] | None = None,
+        corosync_conf: str | bytes | PathLike[str] | None = None,
         dialect: str | None = None,
         lang: str = "en",
         **options: Any,
@@ -210,6 +218,9 @@ class Session(VerbMixin):
         nodes : sequence of str, optional
             All cluster nodes, including any that `source` defines. By default, the nodes that it defines or mentions,
             or node1 and node2.
+        corosync_conf : str, bytes or pathlib.Path, optional
+            The cluster's corosync.conf, which supplies the timeouts, up to two links, the votes and the quorum device.
+            By default, these come from pcs commands or output in `source`, or else from the release's defaults.
         dialect : {"1.1", "2.1", "3.0"}, optional
             By default, inferred from `source`.
         lang : {"en", "ja"}, default "en"
@@ -234,8 +245,8 @@ class Session(VerbMixin):
         Warns
         -----
         UserWarning
-            If lines or failed commands were skipped, or if the cluster will not end up as the scheduler predicts for
-            `source`. The warning gives the reason for each difference.
+            If lines, failed commands or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
+            will not end up as the scheduler predicts for `source`. The warning gives the reason for each difference.
 
         Examples
         --------
@@ -245,7 +256,8 @@ class Session(VerbMixin):
         """
         from hasim.importers.loader import import_config, warn_about_differences
 
-        config = import_config(source, nodes, lang)
+        config = import_config(source, nodes, lang, corosync_conf)
+        options = {**config.stack_options, **options}
         session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
         warn_about_differences(config, session.world, lang)
         return session

@@ -82,7 +82,7 @@ def test_meatware_succeeds_after_confirmation() -> None:
     session.wait(90)
     assert "no operator has confirmed" in str(session.why("app"))
     session.run("b", "stonith_admin --confirm a")
-    session.wait(10)
+    session.settle()
     assert session.running()["app"] == ["b"]
 
 

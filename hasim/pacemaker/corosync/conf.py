@@ -339,11 +339,14 @@ def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[N
         raise ConfError(text, 20)
 
 
+def get_default_token(dialect: Dialect) -> int:
+    """Return the default token timeout in ms: that of Corosync 2.4 or 3.1."""
+    return 1000 if dialect.has_corosync_2 else 3000
+
+
 def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
     """Return the effective token timeout in ms: longer by the coefficient for each node beyond the second."""
-    token = totem.number("token", 1000 if dialect.has_corosync_2 else 3000)
-    if token == 0:
-        token = 1000 if dialect.has_corosync_2 else 3000
+    token = totem.number("token") or get_default_token(dialect)
     if token < 30:
         raise ConfError(
             f"parse error in config: The token timeout parameter ({token} ms) may not be less than (30 ms)."

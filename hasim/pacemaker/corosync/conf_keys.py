@@ -116,14 +116,15 @@ KEYS: dict[str, ConfKey] = {
 
 def find_unsupported_settings(tree: ConfSection, dialect: Dialect) -> Iterator[str]:
     """The settings in a file that hasim does not model, such as ``totem.rrp_mode: active``, in the file's order."""
-    for path, value in _iter_settings(tree, ""):
+    for path, value in iter_settings(tree):
         key = KEYS.get(path)
         if key is not None and key.is_unsupported(value, dialect):
             yield f"{path}: {value}"
 
 
-def _iter_settings(section: ConfSection, prefix: str) -> Iterator[tuple[str, str]]:
+def iter_settings(section: ConfSection, prefix: str = "") -> Iterator[tuple[str, str]]:
+    """Yield the path and the value of every setting."""
     for key, value in section.keys.items():
         yield f"{prefix}{key}", value
     for inner in section.sections:
-        yield from _iter_settings(inner, f"{prefix}{inner.name}.")
+        yield from iter_settings(inner, f"{prefix}{inner.name}.")

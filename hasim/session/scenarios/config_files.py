@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import derive_node_id
+from hasim.session.scenarios.sbd import SbdSetup
 
 SERVER_STATUS = """\
 ExtendedStatus On
@@ -104,6 +105,17 @@ def format_corosync_conf(
     if second:
         totem = totem.replace("transport: udp", "transport: knet")
     return "\n".join((totem, nodelist, _LOGGING % "no", _format_quorum(len(addresses)), system))
+
+
+def format_default_conf(
+    dialect: Dialect, links: Sequence[Mapping[str, str]], cluster_name: str, sbd: SbdSetup | None
+) -> str:
+    """Return the corosync.conf of an imported cluster that has none: the release's default timeouts apply."""
+    text = format_corosync_conf(dialect, links[0], cluster_name, links[1]).replace("        token: 1000\n", "")
+    if sbd is not None and sbd.needs_tie_breaker(len(links[0])):
+        text = text.replace("        two_node: 1\n", "")
+        text = text.replace("expected_votes:", "auto_tie_breaker: 1\n        expected_votes:")
+    return text
 
 
 def _format_node(name: str, address: str, second: str) -> str:

@@ -12,13 +12,16 @@ from hasim.cib import Cib, Dialect
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import LANGUAGES
 from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.corosync.conf import ConfError, CorosyncConf
 from hasim.pacemaker.http_client import start_client
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.pacemaker.world import World
 from hasim.session.errors import check_name
-from hasim.session.scenarios.config_files import CLUSTER_NAME
+from hasim.session.scenarios.config_files import CLUSTER_NAME, format_default_conf
+from hasim.session.scenarios.corosync import adapt_conf, read_imported_conf
 from hasim.session.scenarios.host_requirements import find_addresses, read_cluster_name
+from hasim.session.scenarios.sbd import SbdSetup, infer_sbd_setup, validate_sbd_variables
 
 DEFAULT_START = "2026-05-03T09:00:00"
 DEFAULT_ZONE = "UTC"
@@ -50,6 +53,10 @@ class ScenarioOptions:
     remotes: tuple[str, ...] = ()
     links: int = 1
     """The number of networks between the machines, 1 or 2."""
+    corosync_conf: str = ""
+    """The corosync.conf of the members; empty for that of the tutorial."""
+    sbd: SbdSetup | None = None
+    """The SBD setup of an imported cluster that uses SBD."""
 
     @property
     def second_addresses(self) -> dict[str, str]:
@@ -101,18 +108,48 @@ def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:
     start = _parse_start(_parse_text(header, "start", recorded), timezone)
     nodes = header.get("nodes")
     reserved = find_addresses(cib) if cib is not None and name == "own" else frozenset()
+    conf = _read_corosync_conf(header, name, dialect)
+    reserved |= {conf.device.host} if conf is not None and conf.device is not None else set()
     configured_remotes = list_remote_nodes(cib) if cib is not None and name == "own" else ()
     remotes = tuple(dict.fromkeys((*_parse_names(header.get("remotes") or (), "remotes"), *configured_remotes)))
-    members = _list_members(cib) if nodes is None and cib is not None else nodes
+    members = list_members(cib) if nodes is None and cib is not None else nodes
     addresses = _assign_addresses(
         _parse_names(DEFAULT_NODES if members is None else members, "nodes"), remotes, reserved
     )
-    links = header.get("links", 1)
+    links = header.get("links", 1 if conf is None else conf.links)
     if links not in (1, 2):
         raise ValueError(f"links must be 1 or 2, the number of networks between the machines, not {links!r}")
     configure = _parse_text(header, "configure", "")
     options = ScenarioOptions(name, dialect, start, timezone, addresses, cib, configure, remotes=remotes, links=links)
-    return replace(options, cluster_name=read_cluster_name(cib)) if cib is not None and name == "own" else options
+    if cib is None or name != "own":
+        return options
+    variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
+    sbd = infer_sbd_setup(cib, variables, has_quorum_device=conf is not None and conf.device is not None)
+    options = replace(options, cluster_name=read_cluster_name(cib), sbd=sbd)
+    return replace(options, corosync_conf=_build_corosync_conf(options, cib, conf))
+
+
+def _read_corosync_conf(header: Mapping[str, Any], scenario: str, dialect: Dialect) -> CorosyncConf | None:
+    text = _parse_text(header, "corosync_conf", "")
+    if scenario != "own" and (text or header.get("sbd") is not None):
+        raise ValueError('corosync_conf and sbd apply only to the scenario "own"')
+    try:
+        return read_imported_conf(text, dialect) if text else None
+    except ConfError as error:
+        raise ValueError(f"corosync_conf is invalid: {error}") from None
+
+
+def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf | None) -> str:
+    """Return the corosync.conf of an imported cluster: its own, or one with the defaults."""
+    links = options.members, options.second_addresses
+    if conf is None:
+        return format_default_conf(options.dialect, links, options.cluster_name, options.sbd)
+    if conf.links > options.links:
+        raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")
+    try:
+        return adapt_conf(conf, options.dialect, links, cib)
+    except ConfError as error:
+        raise ValueError(f"corosync_conf is invalid: {error}") from None
 
 
 def validate_nodes(nodes: object) -> tuple[str, ...]:
@@ -120,7 +157,7 @@ def validate_nodes(nodes: object) -> tuple[str, ...]:
     return tuple(_assign_addresses(_parse_names(nodes, "nodes"), (), frozenset()))
 
 
-def _list_members(cib: Cib) -> list[str] | None:
+def list_members(cib: Cib) -> list[str] | None:
     """Return the names of the configured cluster nodes, or None if there are none."""
     names = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in NON_MEMBER_TYPES]
     return names or None

@@ -26,7 +26,6 @@ from hasim.session.scenarios.header_validation import ScenarioOptions, register_
 from hasim.session.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.session.scenarios.restore_status import find_recorded_dc, restore_status, unpack_recorded_status
 from hasim.session.scenarios.running_cluster import apply_initial_config, start_cluster
-from hasim.session.scenarios.sbd import infer_sbd_setup
 
 UNIT_TEXT = "[Unit]\nDescription={name} (a stand-in that does nothing)\n\n[Service]\nType=simple\nExecStart={program}\n"
 SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
@@ -40,7 +39,7 @@ def build_imported(options: ScenarioOptions) -> World:
     if options.cib is None:
         raise ValueError('the scenario "own" needs a "cib"')
     requirements, status = HostRequirements(options.cib), unpack_recorded_status(options.cib, options.start)
-    world = start_cluster(options, find_recorded_dc(status) if status is not None else "", infer_sbd_setup(options.cib))
+    world = start_cluster(options, find_recorded_dc(status) if status is not None else "", options.sbd)
     reserved = set(find_addresses(options.cib)) | set(options.addresses.values())
     machines = {
         name: _set_pacemaker_release(_meet_requirements(machine, requirements, reserved, options.start), options.cib)

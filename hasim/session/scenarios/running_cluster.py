@@ -12,6 +12,7 @@ from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
 from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
 from hasim.pacemaker.agents import import_all as every_agent
+from hasim.pacemaker.corosync.conf import AUTHKEY, read_conf
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.election import put_property
@@ -42,7 +43,11 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
     machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
     if not is_remote:
-        conf = format_corosync_conf(options.dialect, options.members, options.cluster_name, options.second_addresses)
+        conf = options.corosync_conf or format_corosync_conf(
+            options.dialect, options.members, options.cluster_name, options.second_addresses
+        )
+        if read_conf(conf, options.dialect).encrypted:
+            machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
         machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
     machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=options.start)
     machine = machine.append_to_file(
@@ -70,7 +75,9 @@ def build_tutorial(options: ScenarioOptions) -> World:
     return apply_initial_config(start_cluster(options), options, TUTORIAL_CONFIG)
 
 
-_ClusterKey = tuple[Dialect, int, str, tuple[tuple[str, str], ...], tuple[str, ...], int, str, str, SbdSetup | None]
+_ClusterKey = tuple[
+    Dialect, int, str, tuple[tuple[str, str], ...], tuple[str, ...], int, str, str, str, SbdSetup | None
+]
 
 
 def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None = None) -> World:
@@ -78,30 +85,32 @@ def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None =
     addresses = tuple(options.addresses.items())
     network = addresses, options.remotes, options.links
     return _start_cluster_cached(
-        (options.dialect, options.start, options.timezone, *network, options.cluster_name, dc, sbd)
+        (
+            options.dialect,
+            options.start,
+            options.timezone,
+            *network,
+            options.cluster_name,
+            options.corosync_conf,
+            dc,
+            sbd,
+        )
     )
-
-
-def _provision_sbd(machine: Machine, options: ScenarioOptions, sbd: SbdSetup) -> Machine:
-    """Enable SBD and adapt the quorum settings to it."""
-    machine = enable_sbd(machine, sbd, options.start)
-    if sbd.needs_tie_breaker(len(options.members)):
-        text = machine.files.read("/etc/corosync/corosync.conf").replace("        two_node: 1\n", "")
-        text = text.replace("expected_votes:", "auto_tie_breaker: 1\n        expected_votes:")
-        machine = machine.with_file("/etc/corosync/corosync.conf", text, now=options.start)
-    return reload_unit_files(machine)
 
 
 @lru_cache(maxsize=8)
 def _start_cluster_cached(key: _ClusterKey) -> World:
-    dialect, start_time, timezone, addresses, remotes, links, name, dc, sbd = key
+    dialect, start_time, timezone, addresses, remotes, links, name, conf, dc, sbd = key
     options = ScenarioOptions(
         "two-servers", dialect, start_time, timezone, dict(addresses), cluster_name=name, remotes=remotes, links=links
     )
+    options = replace(options, corosync_conf=conf)
     machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
     world = build_world(options, machines, -WARM_UP_MS)
+    if conf and (device := read_conf(conf, dialect).device) is not None:
+        world = replace(world, network=replace(world.network, hosts=world.network.hosts | {device.host}))
     if sbd is not None:
-        with_sbd = {name: _provision_sbd(machines[name], options, sbd) for name in options.members}
+        with_sbd = {name: reload_unit_files(enable_sbd(machines[name], sbd, start_time)) for name in options.members}
         world = replace(world, machines={**machines, **with_sbd}, disks={**world.disks, **sbd.build_disks()})
     stage = MutableCluster(world)
     for name in remotes:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
 from hasim.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import with_device
@@ -19,14 +22,17 @@ SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
 DEFAULT_DISK = next(iter(STORAGES))
 """The disk for a fence device that names none and so relies on /etc/sysconfig/sbd."""
+SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
+"""The variables of /etc/sysconfig/sbd that an imported cluster can set."""
 
 
 @dataclass(frozen=True, slots=True)
 class SbdSetup:
-    """The SBD disks, which are empty for watchdog-only SBD, and the watchdog timeout in seconds."""
+    """The SBD disks, which are empty for watchdog-only SBD, the watchdog timeout in seconds, and other variables."""
 
     disks: tuple[str, ...] = ()
     timeout: int = DEFAULT_WATCHDOG
+    variables: tuple[tuple[str, str], ...] = ()
 
     def needs_tie_breaker(self, nodes: int) -> bool:
         """Return whether Corosync needs ``auto_tie_breaker`` for one half to survive an even split."""
@@ -39,21 +45,41 @@ class SbdSetup:
         return {path: SbdDisk(host, f"{uuid}{number}", SbdTimeouts()) for number, (path, host) in enumerate(pairs)}
 
 
-def infer_sbd_setup(cib: Cib) -> SbdSetup | None:
-    """Return the SBD setup that a configuration implies, or None if it does not use SBD."""
-    devices = [
-        primitive
-        for primitive in list_primitives(cib)
-        if primitive.get("class") == "stonith" and primitive.get("type") in SBD_AGENTS
-    ]
+def validate_sbd_variables(variables: object) -> dict[str, str]:
+    """Return the ``sbd`` option of a session. Raises ValueError unless it maps `SBD_VARIABLES` to plain values."""
+    if not isinstance(variables, Mapping) or not all(
+        name in SBD_VARIABLES and re.fullmatch(r"[\w/.:;@+=-]*", str(value)) for name, value in variables.items()
+    ):
+        raise ValueError(f"sbd must map some of {', '.join(SBD_VARIABLES)} to their values, not {variables!r}")
+    return {name: str(value) for name, value in variables.items()}
+
+
+def infer_sbd_setup(
+    cib: Cib, variables: Mapping[str, str] | None = None, *, has_quorum_device: bool = False
+) -> SbdSetup | None:
+    """Return the SBD setup, or None if the cluster does not use SBD.
+
+    `variables` are those of /etc/sysconfig/sbd. If they are unknown, the configuration implies them.
+    """
+    fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
+    devices = [device for device in fence_devices if device.get("type") in SBD_AGENTS]
+    if variables is not None:
+        others = dict(variables)
+        disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
+        seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
+        return SbdSetup(disks[: len(STORAGES)], seconds or DEFAULT_WATCHDOG, tuple(others.items()))
     paths = dict.fromkeys(path for device in devices for path in _list_disk_paths(device) if path.startswith("/"))
     if devices:
         return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
     timeout = read_configured_timeout(cib)
     if timeout.startswith("-"):
         return SbdSetup()
-    seconds = parse_duration(timeout) // 1000
-    return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2))) if seconds else None
+    if seconds := parse_duration(timeout) // 1000:
+        # The property is usually twice the watchdog timeout, which must exceed a quorum device's sync_timeout.
+        return SbdSetup(timeout=max(1, seconds // 2 if has_quorum_device else min(DEFAULT_WATCHDOG, seconds // 2)))
+    options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
+    needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
+    return SbdSetup() if needs_watchdog and is_true(options.get("have-watchdog")) else None
 
 
 def _list_disk_paths(device: Element) -> list[str]:
@@ -69,6 +95,7 @@ def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
     for path in sbd.disks:
         machine = with_device(machine, path)
     settings = f'SBD_DEVICE="{";".join(sbd.disks)}"\nSBD_WATCHDOG_TIMEOUT={sbd.timeout}\n'
+    settings += "".join(f'{name}="{value}"\n' for name, value in sbd.variables)
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
     files = machine.files
     unit = read_unit(files, "sbd.service")

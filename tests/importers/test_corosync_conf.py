@@ -1,0 +1,206 @@
+"""Tests for the import of Corosync and SBD settings."""
+
+from __future__ import annotations
+
+import pickle
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from hasim.importers import ConfigImportError, parse_config
+from hasim.importers.import_notes import INCOMPLETE_KEYS
+from hasim.pacemaker.corosync.conf import CorosyncConf
+
+NODES = "node 1: a\nnode 2: b\n"
+APP = "primitive app Dummy op monitor interval=10\nproperty stonith-enabled=false\n"
+PCS_APP = "pcs property set stonith-enabled=false\npcs resource create app ocf:pacemaker:Dummy\n"
+DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffsplit\ntie_breaker: highest\n}\n}"
+PCS_CONFIG = """\
+Cluster Name: c
+Pacemaker Nodes:
+ a b
+
+Resources:
+ Resource: app (class=ocf provider=heartbeat type=Dummy)
+
+Cluster Properties:
+ stonith-enabled: false
+
+Quorum:
+  Options:
+    wait_for_all: 1
+  Device:
+    sync_timeout: 4000
+    votes: 1
+    Model: net
+      algorithm: lms
+      host: 10.0.0.7
+"""
+
+
+def format_conf(totem: str = "", quorum: str = "two_node: 1", names: str = "ab", links: int = 1) -> str:
+    nodes = "".join(
+        f"node {{\nname: {name}\nnodeid: {number}\n"
+        + "".join(f"ring{link}_addr: 10.{link}.0.{number}\n" for link in range(links))
+        + "}\n"
+        for number, name in enumerate(names, 1)
+    )
+    quorum = f"quorum {{\nprovider: corosync_votequorum\n{quorum}\n}}\n"
+    return f"totem {{\nversion: 2\n{totem}\n}}\n{quorum}nodelist {{\n{nodes}}}\n"
+
+
+def get_conf(session: Session) -> CorosyncConf:
+    corosync = session.world.stacks[session.nodes[0]].corosync
+    assert corosync is not None
+    assert corosync.quorate
+    assert set(corosync.members) == set(session.nodes)
+    return corosync.conf
+
+
+def list_incomplete(source: str, conf: str | None = None) -> list[str]:
+    return [name for note in parse_config(source, (), conf).notes if note.key in INCOMPLETE_KEYS for name in note.ids]
+
+
+@pytest.mark.parametrize(("dialect", "token"), [("1.1", 1000), ("2.1", 3000), ("3.0", 3000)])
+def test_imported_cluster_has_the_default_token_of_its_release(dialect: str, token: int) -> None:
+    conf = get_conf(Session.from_config(NODES + APP, dialect=dialect))
+    assert (conf.token, conf.consensus) == (token, token * 12 // 10)
+    assert get_conf(Session("two-servers", dialect=dialect)).token == 1000
+
+
+@pytest.mark.parametrize(("conf", "detection"), [(None, 6.6), (format_conf("token: 10000\nconsensus: 20000"), 30)])
+def test_outage_lasts_for_token_and_consensus(conf: str | None, detection: float) -> None:
+    session = Session.from_config(NODES + APP, corosync_conf=conf)
+    session.power("a", on=False)
+    assert detection < session.downtime("app")["seconds"].sum() < detection + 2
+
+
+@pytest.mark.parametrize("dialect", ["1.1", "2.1"])
+@pytest.mark.parametrize("totem", ["transport: knet", "transport: udpu\nrrp_mode: passive\nsecauth: on"])
+def test_two_links_survive_the_loss_of_either(dialect: str, totem: str) -> None:
+    session = Session.from_config(NODES + APP, corosync_conf=format_conf(totem, links=2), dialect=dialect)
+    assert get_conf(session).token == (3000 if "knet" in totem else 1000)
+    for link in (0, 1):
+        branch = pickle.loads(pickle.dumps(session))
+        branch.fault("unplug", node="a", link=link)
+        branch.wait(30)
+        assert branch.running()["app"] == ["a"]
+    branch.fault("unplug", node="a", link=0)
+    branch.wait(30)
+    assert branch.running()["app"] == ["a", "b"]
+
+
+def test_quorum_device_decides_a_split(tmp_path: Path) -> None:
+    path = tmp_path / "corosync.conf"
+    path.write_text(format_conf(quorum=DEVICE), encoding="utf-8")
+    session = Session.from_config(NODES + APP, corosync_conf=path)
+    session.fault("cut", between=["a", "b"])
+    session.settle()
+    assert session.running()["app"] == ["b"]
+
+
+def test_nodes_and_votes_come_from_the_nodelist() -> None:
+    text = format_conf(quorum="", names="xyz").replace("name: z", "name: z\nquorum_votes: 3")
+    session = Session.from_config(APP, corosync_conf=text + "quorum {\nwait_for_all: 1\n}\n")
+    conf = get_conf(session)
+    assert [(node.name, node.votes) for node in conf.nodes] == [("x", 1), ("y", 1), ("z", 3)]
+    assert (conf.token, conf.wait_for_all) == (3650, True)
+
+
+def test_entries_without_names_are_matched_by_node_id() -> None:
+    text = format_conf("transport: udpu").replace("name: a\n", "quorum_votes: 2\n").replace("name: b\n", "")
+    conf = get_conf(Session.from_config(f"node 2: a\nnode 1: b\n{APP}", corosync_conf=text))
+    assert {node.name: (node.node_id, node.votes) for node in conf.nodes} == {"a": (2, 1), "b": (1, 2)}
+
+
+def test_multicast_file_without_a_nodelist() -> None:
+    totem = "totem {\nversion: 2\ntoken: 5000\nclear_node_high_bit: yes\ninterface {\nbindnetaddr: 10.0.0.0\n}\n}\n"
+    text = totem + "quorum {\nprovider: corosync_votequorum\nexpected_votes: 3\n}\n"
+    assert get_conf(Session.from_config(APP, nodes=["a", "b", "c"], corosync_conf=text)).token == 5000
+
+
+def test_every_setting_without_effect_is_reported() -> None:
+    text = format_conf("tokn: 5\njoin: 60\nkey: S3CRET\n# S3CRET\nheartbeat_failures_allowed: 3", links=3)
+    config = parse_config(NODES + APP, (), text)
+    notes = {note.key: note.ids for note in config.notes}
+    assert notes["corosync.ignored"] == ("totem.tokn", "totem.join", "totem.key")
+    assert [setting.partition(":")[0] for setting in list_incomplete(NODES + APP, text)] == [
+        *("totem.heartbeat_failures_allowed", "nodelist.node.ring2_addr", "nodelist.node.ring2_addr")
+    ]
+    with pytest.warns(UserWarning, match="heartbeat_failures_allowed"):
+        assert "S3CRET" not in Session.from_config(NODES + APP, corosync_conf=text).dumps()
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (format_conf(names="ax"), r"nodelist \(a, x\) does not match"),
+        (format_conf(quorum=f"two_node: 1\n{DEVICE}"), "two_node and quorum device"),
+        (format_conf("token: soon"), "totem.token"),
+        ("totem {\nversion: 2\n}\n", "provider"),
+        ("totem {", "closing brace"),
+        ("", "empty"),
+    ],
+)
+def test_unusable_file_is_rejected(text: str, message: str) -> None:
+    with pytest.raises(ConfigImportError, match=message):
+        Session.from_config(NODES + APP, corosync_conf=text)
+
+
+@pytest.mark.parametrize(
+    ("commands", "expected"),
+    [
+        ("pcs cluster setup c a b", {"two_node": True, "token": 3000, "links": 1}),
+        ("pcs cluster setup c a b totem token=8000 quorum wait_for_all=0", {"token": 8000, "wait_for_all": False}),
+        ("pcs cluster setup c a addr=10.0.0.1 addr=10.1.0.1 b addr=10.0.0.2 addr=10.1.0.2", {"links": 2}),
+        ("pcs cluster setup --name c a,a2 b,b2 --token 9000 --auto_tie_breaker=1", {"links": 2, "token": 9000}),
+        ("pcs cluster setup c a b\nT=7000\npcs cluster config update totem token=$T", {"token": 7000}),
+        ("pcs cluster setup c a b\npcs cluster link add a=10.1.0.1 b=10.1.0.2", {"links": 2}),
+        ("pcs cluster setup c a b\npcs quorum update auto_tie_breaker=1", {"two_node": False}),
+        ("pcs cluster setup c a b\npcs stonith sbd enable", {"auto_tie_breaker": True, "two_node": False}),
+        ("pcs cluster setup c a b\npcs stonith sbd enable device=/dev/sdx", {"auto_tie_breaker": False}),
+        ("pcs cluster setup c a b\npcs quorum device add model net host=q algorithm=lms", {"votes": 3}),
+        ("pcs cluster setup c a b\npcs quorum device add model net host=q\npcs quorum device remove", {"votes": 2}),
+    ],
+)
+def test_pcs_commands_configure_corosync(commands: str, expected: dict[str, object]) -> None:
+    session = Session.from_config(f"{commands}\npcs quorum status\n{PCS_APP}")
+    assert session.nodes == ("a", "b")
+    assert {name: getattr(get_conf(session), name) for name in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "reported"),
+    [
+        ("pcs quorum device add model net host=q heuristics mode=on 'exec_x=ping -c 1 gw'", "heuristics.mode: on"),
+        ("pcs quorum expected-votes 1", "expected-votes"),
+        ("pcs stonith sbd enable SBD_TIMEOUT_ACTION=flush,off", "SBD_TIMEOUT_ACTION"),
+        ("pcs stonith sbd device setup device=/dev/sdx msgwait-timeout=120", "msgwait-timeout"),
+        ("sed -i 's/3000/30000/' /etc/corosync/corosync.conf", "corosync.conf"),
+    ],
+)
+def test_pcs_settings_that_are_not_simulated_are_reported(command: str, reported: str) -> None:
+    (setting,) = list_incomplete(f"{command}\n{PCS_APP}")
+    assert reported in setting
+
+
+def test_pcs_config_output_keeps_the_quorum_device() -> None:
+    conf = get_conf(Session.from_config(PCS_CONFIG))
+    assert conf.device is not None
+    assert (conf.device.host, conf.device.algorithm, conf.device.sync_timeout) == ("10.0.0.7", "lms", 4000)
+    assert (conf.wait_for_all, conf.two_node) == (True, False)
+
+
+def test_sanitized_copy_keeps_the_settings() -> None:
+    commands = "pcs quorum device add model net host=a--b\npcs stonith sbd enable SBD_WATCHDOG_TIMEOUT=35\n"
+    config = parse_config(commands + PCS_APP)
+    assert config.stack_options["sbd"] == {"SBD_WATCHDOG_TIMEOUT": "35"}
+    assert parse_config(config.dump_sanitized() or "").stack_options == config.stack_options
+
+
+def test_status_is_restored_with_other_node_ids() -> None:
+    original = Session("tutorial")
+    original.standby("node1")
+    text = format_conf().replace("name: a", "name: node2").replace("name: b", "name: node1")
+    assert Session.from_config(original.cib().text(), corosync_conf=text).running() == original.running()
