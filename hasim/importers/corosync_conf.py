@@ -19,18 +19,10 @@ from hasim.session.scenarios.header_validation import DEFAULT_NODES, is_host_nam
 from hasim.session.scenarios.sbd import infer_sbd_setup
 from hasim.tools.pcs.cluster.corosync_conf import format_conf, list_node_sections
 
-ADDRESSING_KEYS: Final = frozenset(
-    f"totem.{name}"
-    for name in [
-        "key",
-        "keyfile",
-        "nodeid",
-        "clear_node_high_bit",
-        "ip_version",
-        "block_unlisted_ips",
-        "interface.broadcast",
-    ]
-) | {"totem.interface.member.memberaddr"}
+ADDRESSING_KEYS: Final = (
+    *("totem.key", "totem.keyfile", "totem.nodeid", "totem.clear_node_high_bit", "totem.ip_version"),
+    *("totem.block_unlisted_ips", "totem.interface.broadcast", "totem.interface.member.memberaddr"),
+)
 """Settings for addressing and encryption, which the simulated network replaces."""
 QUORUM_FLAGS: Final = ("two_node", "wait_for_all", "auto_tie_breaker", "last_man_standing", "allow_downscale")
 
@@ -87,7 +79,9 @@ def _remove_unsupported(section: ConfSection, dialect: Dialect, prefix: str = ""
     keys = {
         key: value
         for key, value in section.keys.items()
-        if prefix + key in KEYS.keys() - ADDRESSING_KEYS and not _is_unsupported(prefix + key, value, dialect)
+        if prefix + key in KEYS
+        and prefix + key not in ADDRESSING_KEYS
+        and not _is_unsupported(prefix + key, value, dialect)
     }
     inner = (_remove_unsupported(child, dialect, f"{prefix}{child.name}.") for child in section.sections)
     return replace(section, keys=keys, sections=tuple(child for child in inner if child.keys or child.sections))
