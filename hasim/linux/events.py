@@ -87,6 +87,10 @@ class UnitRestartDue(UnitEvent):
     """``RestartSec`` has passed."""
 
 
+class SleepEndDue(ProcessTimer):
+    """A sleep in the background ends."""
+
+
 class HttpdStopDue(ProcessTimer):
     """An httpd process finishes stopping."""
 

@@ -82,6 +82,26 @@ def limit_execution(inputs: int = 1) -> Iterator[None]:
             outer.characters -= inputs * CHARACTERS - budget.characters
 
 
+@contextmanager
+def isolate_execution(steps: int = STEPS) -> Iterator[ExecutionBudget]:
+    """Run the block with a budget of ``steps`` that is independent of any enclosing one, and yield that budget."""
+    token = _current.set(None)
+    try:
+        with limit_execution():
+            budget = _current.get()
+            assert budget is not None
+            budget.steps = steps
+            yield budget
+    finally:
+        _current.reset(token)
+
+
+def charge(steps: int) -> None:
+    """Charge completed work to the budget, even while it is paused. The next :func:`spend` detects an overrun."""
+    if (budget := _current.get()) is not None:
+        budget.steps -= steps
+
+
 class BudgetPause:
     """Context manager that suspends counting, so that a state change cannot be interrupted halfway.
 

@@ -142,6 +142,14 @@ class SystemdJob:
 
 
 @dataclass(frozen=True, slots=True)
+class AgentReport:
+    """A resource's status according to its agent script, as a monitor's exit status, with its meta-attributes."""
+
+    status: int
+    meta: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
 class Machine:
     """A server. Every change is a new value made with ``dataclasses.replace`` or one of the methods below.
 
@@ -169,6 +177,8 @@ class Machine:
     booted: int = 0
     journal: FileContent = field(default_factory=FileContent)
     tmpfiles: tuple[str, ...] = ()
+    agent_reports: Mapping[str, AgentReport] = field(default_factory=dict)
+    """The latest report since the boot for each resource whose agent is a script."""
     broken: bool = False
     """It is off, and nothing switches it on before somebody has repaired it."""
     storage_fenced: bool = False

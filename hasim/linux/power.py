@@ -48,6 +48,7 @@ def without_power(machine: Machine) -> Machine:
         processes=ProcessTable(),
         units={},
         jobs={},
+        agent_reports={},
         loaded={},
         interfaces=tuple(interface.reset() for interface in machine.interfaces),
         modules=frozenset(),

@@ -111,13 +111,19 @@ class OperationRequest:
 
 @dataclass(frozen=True, slots=True)
 class InFlightOperation:
-    """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event."""
+    """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event.
+
+    ``progress`` and ``note`` are those of its agent's latest `ActionPending`, ``is_volatile`` that of its result.
+    """
 
     request: OperationRequest
     begun: int
     event: int
     phase: str = ""
     repeat: bool = False
+    progress: object = None
+    note: str = ""
+    is_volatile: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,7 +18,7 @@ from hasim.linux.machine import Machine
 from hasim.linux.mount_table import list_mounts, remove_mount
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.shell_quoting import quote_command
-from hasim.pacemaker.agents import find_agent, is_running
+from hasim.pacemaker.agents import find_agent, is_running, resolve_agent
 from hasim.pacemaker.primitive_lookup import read_parameters
 from hasim.pacemaker.world import World
 
@@ -60,6 +60,7 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
         return None
     if primitive.get("class") in ("systemd", "service"):
         return _find_main_process(machine, primitive.get("type") or "")
+    agent = resolve_agent(machine, agent, parameters)
     idle = replace(machine, processes=ProcessTable())
     processes = () if agent.is_running(idle, parameters) else _list_process_candidates(machine)
     without = chain(processes, _list_candidates(machine, parameters))

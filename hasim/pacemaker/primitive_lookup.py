@@ -49,8 +49,10 @@ def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tu
 
 
 def read_parameters(primitive: Element) -> Mapping[str, str]:
-    """Return a primitive's parameters, plus its id as ``#id`` and its agent's type as ``#type``."""
+    """Return a primitive's parameters, plus its id as ``#id`` and its agent's ``#type`` and OCF ``#provider``."""
     values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
+    if primitive.get("class") == "ocf":
+        values["#provider"] = primitive.get("provider") or ""
     for group in primitive.all("instance_attributes"):
         for pair in group.all("nvpair"):
             values.setdefault(pair.get("name") or "", pair.get("value") or "")

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.linux.network import Network
-from hasim.pacemaker.agents import ResourceAgent, find_agent
+from hasim.pacemaker.agents import ResourceAgent, find_agent, resolve_agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
 from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances, unpack_cached
 from hasim.pacemaker.primitive_lookup import list_instance_parameters, list_primitives
@@ -55,17 +55,20 @@ class ServicePart:
     kind: ServicePartKind
     has_clients: bool = True
 
+    def _resolve(self, machine: Machine) -> ResourceAgent:
+        return resolve_agent(machine, self.agent, self.instances[0])
+
     def is_running(self, machine: Machine) -> bool:
         """Return whether any instance is running on the machine."""
-        return any(self.agent.is_running(machine, parameters) for parameters in self.instances)
+        return any(self._resolve(machine).is_running(machine, parameters) for parameters in self.instances)
 
     def is_serving(self, machine: Machine) -> bool:
         """Return whether any instance is serving on the machine."""
-        return any(self.agent.is_serving(machine, parameters) for parameters in self.instances)
+        return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
 
     def is_promoted(self, machine: Machine) -> bool:
         """Return whether any instance is promoted on the machine."""
-        return any(self.agent.is_promoted(machine, parameters) for parameters in self.instances)
+        return any(self._resolve(machine).is_promoted(machine, parameters) for parameters in self.instances)
 
 
 @dataclass(frozen=True, slots=True)

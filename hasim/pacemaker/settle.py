@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.events import UnitRestartDue, UnitTimeout
+from hasim.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.linux.services import systemd
 from hasim.pacemaker import events
 from hasim.pacemaker.remote.router_node import find_router_node
@@ -17,6 +17,7 @@ BACKGROUND = frozenset(
         events.MonitorDue,
         events.ClientRequestDue,
         events.ShutdownEscalationDue,
+        SleepEndDue,
         UnitTimeout,
         UnitRestartDue,
     }

@@ -6,7 +6,9 @@ from collections.abc import Collection, Iterator
 
 from hasim.cib import Cib, Element, Unsupported
 from hasim.linux.machine import Machine
+from hasim.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
 from hasim.pacemaker.agents import find_agent
+from hasim.pacemaker.agents.script import ScriptAgent
 from hasim.pacemaker.primitive_lookup import list_primitives
 
 MAX_CLONE_INSTANCES = 100
@@ -19,13 +21,15 @@ def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] 
     """Raise Unsupported for features and resource agents that hasim does not model in a running cluster.
 
     An agent in ``stub_agents`` is allowed, as its stub acts for it. So is an agent that is not installed on
-    ``machine``: as in a real cluster, its operations will fail.
+    ``machine``: as in a real cluster, its operations will fail. An OCF script that a user has written is allowed too.
     """
     for feature in find_unsupported_features(cib):
         raise feature
     for primitive in list_primitives(cib):
         names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-        if find_agent(*names, stub_agents) is None and _is_installed(primitive, machine):
+        agent = find_agent(*names, stub_agents)
+        is_unknown = not read_agent_script(machine.files, *names[1:]) if isinstance(agent, ScriptAgent) else not agent
+        if is_unknown and _is_installed(primitive, machine):
             full = ":".join(name for name in names if name)
             raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
 
@@ -83,7 +87,7 @@ def _get_clone_max(cib: Cib, clone: Element) -> int:
 def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
     """Return the path of an agent's file on a machine; None for a standard whose agents are not files."""
     if agent_class == "ocf":
-        return f"/usr/lib/ocf/resource.d/{provider}/{type_}"
+        return f"{AGENT_DIRECTORY}/{provider}/{type_}"
     return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
 
 

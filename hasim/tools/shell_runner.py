@@ -5,33 +5,40 @@ The shell interpreter itself is `hasim.linux.shell`; this module gives it a mach
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from typing import Any, TypeVar
 
 from hasim.cib import CibError, Unsupported
 from hasim.cib.cluster_connection import ClusterConnection
 from hasim.i18n.display import display_text, truncate
+from hasim.linux.background import start_background
 from hasim.linux.execution_budget import BudgetExceeded, NestingTooDeep, limit_execution, spend
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import LoginShell, PowerState
+from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER
 from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the base system's programs known)
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
 from hasim.linux.reachability import ConnectFailure
 from hasim.linux.services.exec_lines import set_runner
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
-from hasim.linux.shell.interpreter import ShellInterpreter
+from hasim.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
+from hasim.linux.shell.scripts import BadInterpreterError, parse_shebang, prepare_script
 from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, Sink, collect
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.tty import FollowRequest, TerminalInterrupt, TerminalWait, Tty, WaitingProcess
-from hasim.pacemaker.unsupported import get_agent_path
+from hasim.pacemaker.agents.script import ScriptCommand, ScriptRun, set_script_runner
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.tools.cib_file import CibFile
-from hasim.tools.crmsh.agents import use_extra_agents
+from hasim.tools.crmsh.agents import use_node_agents
 from hasim.tools.live_access import LiveClusterConnection, NodeContext
+from hasim.tools.model_runner import run_model
+
+T = TypeVar("T")
 
 _SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
 _ENDING = {"crm": 0.12, "pcs": 0.07}
@@ -111,7 +118,7 @@ def run_line(stage: MutableCluster, node: str, line: str, terminal: Tty | None =
         terminal.outputs = [streams.out]
         terminal.snapshot = partial(_list_components, stage)
     try:
-        with limit_execution(), use_extra_agents(partial(_has_agent, stage, node)):
+        with limit_execution():
             status = run_text(stage, node, line, state, streams, is_login=True)
     except BudgetExceeded:
         err.append("^C\n")
@@ -157,7 +164,7 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
     cluster = LiveClusterConnection(stage, process.node)
     context = MachineHost(stage, process.node).make_context(streams, "", process.environment, process.state, cluster)
     try:
-        with limit_execution(), use_extra_agents(partial(_has_agent, stage, process.node)):
+        with limit_execution(), use_node_agents(stage, process.node):
             wait.request.render(context)
             for count, (host, state, command) in enumerate(wait.filters, 1):
                 assert isinstance(host, MachineHost)
@@ -168,7 +175,7 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
                         command, CommandStreams(stdin, sinks)
                     )
     except (Unsupported, UnsupportedSyntaxError, CibError) as refusal:
-        screen.append(f"{_join_lines(refusal)}\n")
+        screen.append(f"{describe_refusal(refusal)}\n")
     except (BudgetExceeded, NestingTooDeep, PowerLostError):
         screen.append("^C\n")
     if stage.time == world.time and (
@@ -184,12 +191,6 @@ def format_connection_lost(host: str) -> str:
     return f"Connection to {host} closed by remote host.\nConnection to {host} closed.\n"
 
 
-def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
-    """Return whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
-    path = get_agent_path(*name.split(":"))
-    return path is not None and stage.machines[node].find_file(path) is not None
-
-
 def run_text(
     stage: MutableCluster, node: str, text: str, state: ShellState, streams: CommandStreams, *, is_login: bool = False
 ) -> int:
@@ -200,26 +201,27 @@ def run_text(
     """
     shell = ShellInterpreter(MachineHost(stage, node), state)
     try:
-        return shell.run_text(text, streams)
+        return (shell.run_text if is_login else shell.run_script)(text, streams)
     except ShellExit as end:
-        if is_login and streams.stdin.terminal is not None:
+        if streams.stdin.terminal is not None:
             streams.stdin.terminal.has_exited = True
         return end.status
     except (Unsupported, UnsupportedSyntaxError) as refusal:
-        streams.err(f"{_join_lines(refusal)}\n")
+        streams.err(f"{describe_refusal(refusal)}\n")
         return REFUSED
     except NestingTooDeep:
         streams.err("hasim does not model commands nested this deeply\n")
         return REFUSED
     except CibError as fault:
-        streams.err(f"{_join_lines(fault)}\n")
+        streams.err(f"{describe_refusal(fault)}\n")
         return UNUSABLE
     except PowerLostError:
         streams.err(format_connection_lost(node))
         return CONNECTION_LOST
 
 
-def _join_lines(refusal: Exception) -> str:
+def describe_refusal(refusal: Exception) -> str:
+    """Return the one-line message for something that is not modelled or not usable."""
     text = " ".join(str(refusal).split())
     return text if isinstance(refusal, CibError) else f"hasim does not model {text}"
 
@@ -313,10 +315,36 @@ class MachineHost:
         """The simulated time, in seconds."""
         return self.stage.time / 1000
 
+    def run_once(self, label: str, effect: Callable[[], T]) -> T:
+        """Return ``effect()``. `hasim.tools.script_host` overrides this to skip it when a script is run again."""
+        return effect()
+
+    def mark_nonlocal(self) -> None:
+        """Note that a command depends on more than this machine."""
+
+    def pause(self, seconds: float) -> None:
+        """Let simulated time pass; raises PowerLostError if the machine is off afterwards."""
+        self.stage.wait(round(seconds * 1000))
+        if not self.stage.machines[self.node].on:
+            raise PowerLostError(self.node)
+
+    def spend_latency(self, seconds: float) -> None:
+        """Let the time pass that a program needs to start or to exit."""
+        if not isinstance(self.stage, _PreviewCluster):
+            self.pause(seconds)
+
     def write(self, path: str, text: str, *, append: bool) -> None:
         """Write to a file; raises OSError if that is impossible."""
         disk = MachineFiles(self.stage, self.node)
-        (disk.append if append else disk.write)(path, text)
+        self.run_once(path, partial(disk.append if append else disk.write, path, text))
+
+    def start_background(self, arguments: list[str]) -> int:
+        """Start a program in the background and return its process ID."""
+        return self.run_once("&", partial(start_background, self.stage, self.node, arguments))
+
+    def run_text(self, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
+        """Run the text of a shell that a program starts, on this or another machine."""
+        return run_text(self.stage, node, text, state, streams)
 
     def execute(
         self,
@@ -331,25 +359,39 @@ class MachineHost:
         text = self.tree.read(real)
         if text:
             return self._run_script(text, arguments, streams, environment, state)
+        if real == MODEL_RUNNER:
+            return run_model(self, arguments[1:], streams, environment)
         program = registry.lookup(real.rpartition("/")[2])
         if program is None:
             raise UnsupportedSyntaxError(f"the program {path}")
-        spend(_PROGRAM)
         stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
+        return self.run_program(program, arguments, stdin, streams, environment, state)
+
+    def run_program(
+        self,
+        program: registry.Program,
+        arguments: list[str],
+        stdin: str,
+        streams: CommandStreams,
+        environment: Mapping[str, str],
+        state: ShellState,
+    ) -> int:
+        """Run a registered program and return its exit status."""
+        spend(_PROGRAM)
         cluster, file = self._connect(environment, state)
         context = self.make_context(streams, stdin, environment, state, cluster)
-        name, is_timed = arguments[0].rpartition("/")[2], not isinstance(self.stage, _PreviewCluster)
+        name = arguments[0].rpartition("/")[2]
         if seconds := get_startup_latency(name):
             spend(_CLUSTER_TOOL)
-            if is_timed:
-                context.wait(seconds)
+            self.spend_latency(seconds)
         try:
-            status = program(context, arguments[1:])
+            with use_node_agents(self.stage, self.node):
+                status = program(context, arguments[1:])
         except TerminalWait as wait:
             wait.process = wait.process or WaitingProcess(self.node, environment, state.copy())
             raise
-        if is_timed and (seconds := get_exit_latency(name)):
-            context.wait(seconds)
+        if seconds := get_exit_latency(name):
+            self.spend_latency(seconds)
         context.check_power()
         if file and isinstance(cluster, CibFile) and cluster.changed:
             self.write(file, cluster.text, append=False)
@@ -364,15 +406,19 @@ class MachineHost:
         state: ShellState,
     ) -> int:
         """Run a script in a shell of its own."""
-        inner = make_login_state(self.node)
-        inner.variables.update(environment)
-        inner.exported |= set(environment)
-        inner.cwd, inner.name = state.cwd, arguments[0]
-        inner.positional, inner.aliases = arguments[1:], {}
         try:
-            return ShellInterpreter(self, inner).run_text(text, streams)
-        except ShellExit as end:
-            return end.status
+            shebang = parse_shebang(text, self.tree)
+        except BadInterpreterError as error:
+            streams.err(f"{state.name}: {arguments[0]}: {error}: bad interpreter: No such file or directory\n")
+            return NOT_EXECUTABLE
+        inner = make_login_state(self.node)
+        prepare_script(inner, environment, state.cwd, is_posix=shebang.is_posix)
+        inner.name, inner.positional, inner.options = arguments[0], arguments[1:], set(shebang.options)
+        return ShellInterpreter(self, inner).run_script(text, streams)
+
+    def create_context(self, **fields: Any) -> NodeContext:
+        """Create a context of the class that this host's programs need."""
+        return NodeContext(**fields)
 
     def _connect(self, environment: Mapping[str, str], state: ShellState) -> tuple[ClusterConnection, str]:
         """Return the cluster access and the path in `CIB_file`, which is empty for the running cluster."""
@@ -395,24 +441,19 @@ class MachineHost:
         stage = self.stage
         disk = MachineFiles(stage, self.node)
 
-        def pause(seconds: float) -> None:
-            stage.wait(round(seconds * 1000))
-            if not stage.machines[self.node].on:
-                raise PowerLostError(self.node)
-
         def execute(words: Sequence[str], text: str) -> int:
             inner = ShellInterpreter(self, state.copy())
             stream = InputStream(text, terminal=None if text else context.terminal)
             return inner.run_external(list(words), CommandStreams(stream, streams.sinks), dict(context.environment))
 
-        context = NodeContext(
+        context = self.create_context(
             out=streams.out,
             err=streams.err,
             files=disk,
             cluster=cluster,
-            clock=lambda: stage.now,
+            clock=lambda: stage.start + self.now,
             dialect=stage.machines[self.node].dialect,
-            pause=pause,
+            pause=self.pause,
             node=self.node,
             stdin=stdin,
             environment=dict(environment),
@@ -424,7 +465,7 @@ class MachineHost:
             shell=state,
             execute=execute,
             fresh_state=make_login_state,
-            run_text=partial(run_text, stage),
+            run_text=self.run_text,
         )
         return context
 
@@ -446,4 +487,11 @@ def _run_unit_command(stage: MutableCluster, node: str, words: tuple[str, ...], 
         return REFUSED
 
 
+def _run_agent_script(stage: MutableCluster, node: str, command: ScriptCommand, continuation: Any) -> ScriptRun:
+    from hasim.tools.script_host import run_agent_script  # It subclasses MachineHost.
+
+    return run_agent_script(stage, node, command, continuation)
+
+
 set_runner(_run_unit_command)
+set_script_runner(_run_agent_script)

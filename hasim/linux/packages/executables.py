@@ -71,6 +71,8 @@ BASE_PROGRAMS: dict[str, tuple[str, ...]] = {
     "nano": _in("/usr/bin", "nano"),
     "less": _in("/usr/bin", "less"),
     "util-linux": _in("/usr/bin", "more logger clear mount umount findmnt lsblk dmesg su lscpu kill last")
+    + _in("/usr/bin", "flock mountpoint setsid")
+    + _in("/usr/sbin", "runuser")
     + _in("/usr/sbin", "blkid fdisk fsck mkfs swapon swapoff hwclock wipefs"),
     "man-db": _in("/usr/bin", "man"),
     "which": _in("/usr/bin", "which"),

@@ -13,8 +13,9 @@ from fnmatch import fnmatchcase
 from functools import lru_cache
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import FileEntry, FileSystem
+from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
+from hasim.linux.packages.agent_files import render_program
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"
@@ -161,7 +162,8 @@ def add_package(machine: Machine, package: RpmPackage, now: float = 0.0) -> Mach
         if not files.exists(path):
             files = _folder(files, path, now).write(path, text, now=now)
     for path in package.programs:
-        files = _folder(files, path, now).put(path, FileEntry(mode=0o755, mtime=now))
+        content = FileContent((text,)) if (text := render_program(path)) else FileContent()
+        files = _folder(files, path, now).put(path, FileEntry(content=content, mode=0o755, mtime=now))
     for path, goal in package.links.items():
         if files.find(path, follow=False) is None:
             files = _folder(files, path, now).link(path, goal, now=now)

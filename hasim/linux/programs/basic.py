@@ -19,7 +19,10 @@ from hasim.linux.programs.program_base import (
     split_lines,
 )
 from hasim.linux.programs.registry import lookup
+from hasim.linux.shell.parser import parse_lines
+from hasim.linux.shell.scripts import prepare_script
 from hasim.linux.shell.state import CommandStreams, InputStream
+from hasim.linux.shell.word_parser import ShellSyntaxError
 from hasim.linux.tty import TERMINAL_HINT
 
 
@@ -69,18 +72,41 @@ def yes(context: MachineContext, arguments: list[str]) -> int:
 @command("sleep")
 def sleep(context: MachineContext, arguments: list[str]) -> int:
     """sleep NUMBER[smhd]...: lets simulated time pass."""
+    context.wait(parse_sleep_arguments(arguments))
+    return 0
+
+
+def parse_sleep_arguments(arguments: list[str]) -> float:
+    """Return the duration in seconds that the arguments of sleep add up to."""
     seconds = 0.0
     if not arguments:
         raise CommandUsageError("sleep: missing operand\nTry 'sleep --help' for more information.")
     for argument in arguments:
-        match = re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", argument)
-        if match is None:
+        duration = _FOREVER if argument in ("inf", "infinity") else _parse_seconds(argument)
+        if duration is None:
             raise CommandUsageError(
                 f"sleep: invalid time interval '{argument}'\nTry 'sleep --help' for more information."
             )
-        seconds += float(match[1]) * {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}[match[2]]
-    context.wait(seconds)
-    return 0
+        seconds += duration
+    return min(seconds, _FOREVER)
+
+
+@command("nohup")
+def nohup(context: MachineContext, arguments: list[str]) -> int:
+    """nohup COMMAND...: only runs the command, since no terminal hangs up."""
+    if not arguments:
+        raise CommandUsageError("nohup: missing operand\nTry 'nohup --help' for more information.", 125)
+    return context.execute(arguments, context.stdin)
+
+
+@command("printenv")
+def printenv(context: MachineContext, arguments: list[str]) -> int:
+    """printenv [NAME...]"""
+    names = getopt("printenv", arguments, "", refused="0 null", status=2).operands
+    found = [context.environment[name] for name in names if name in context.environment]
+    lines = found if names else [f"{name}={value}" for name, value in context.environment.items()]
+    context.out("".join(f"{line}\n" for line in lines))
+    return int(len(found) < len(names))
 
 
 @command("env")
@@ -145,6 +171,8 @@ def service(context: MachineContext, arguments: list[str]) -> int:
 
 
 _WATCH_WIDTH = 72
+_FOREVER = 1e10
+"""A duration in seconds beyond the end of simulated time."""
 _UNITS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
@@ -166,10 +194,10 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
     limit = _parse_seconds(parsed.operands[0])
     if limit is None:
         raise CommandUsageError(f"timeout: invalid time interval '{parsed.operands[0]}'", 125)
-    begin = context.stage.time
+    begin = context.now
     context.terminal = None  # A live program would never end.
     status = context.execute(parsed.operands[1:], context.stdin)
-    if limit and context.stage.time - begin > limit * 1000:
+    if limit and round(context.now - begin, 3) > limit:
         raise Unsupported(f"timeout ending a command, which took more than {parsed.operands[0]} and is done")
     return status
 
@@ -234,14 +262,22 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
     return context.fail(f"xargs: {fault}") if fault else status
 
 
-@command("bash", "sh")
+@command("bash")
 def bash(context: MachineContext, arguments: list[str]) -> int:
-    """bash -c TEXT [NAME [ARGUMENT...]] | FILE [ARGUMENT...] | -s"""
-    parsed = getopt("bash", arguments, "c:exsu", idle="l login i", status=2, permute=False)
+    """bash [-enux] -c TEXT [NAME [ARGUMENT...]] | FILE [ARGUMENT...] | -s"""
+    return _run_shell(context, arguments, is_posix=False)
+
+
+@command("sh")
+def sh(context: MachineContext, arguments: list[str]) -> int:
+    """sh ARGUMENT...: bash in POSIX mode."""
+    return _run_shell(context, arguments, is_posix=True)
+
+
+def _run_shell(context: MachineContext, arguments: list[str], *, is_posix: bool) -> int:
+    parsed = getopt("bash", arguments, "c:exsun", idle="l login i", status=2, permute=False)
     state = context.fresh_state(context.node)
-    state.variables.update(context.environment)
-    state.exported |= set(context.environment)
-    state.cwd, state.aliases = context.cwd, {}
+    prepare_script(state, context.environment, context.cwd, is_posix=is_posix)
     operands = list(parsed.operands)
     if "c" in parsed:
         text, state.name = parsed.get("c"), operands.pop(0) if operands else "bash"
@@ -253,6 +289,12 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
             return context.fail(f"bash: {state.name}: {error.strerror}", 127)
     else:
         text, state.name = context.stdin, "bash"
+    if "n" in parsed:
+        try:
+            list(parse_lines(text))
+        except ShellSyntaxError as error:
+            return context.fail(f"{state.name}: {error}", 2)
+        return 0
     state.positional = operands
     state.options |= {
         name for letter, name in (("e", "errexit"), ("x", "xtrace"), ("u", "nounset")) if letter in parsed

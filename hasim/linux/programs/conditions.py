@@ -19,19 +19,20 @@ def test(context: MachineContext, arguments: list[str]) -> int:
 def bracket(context: MachineContext, arguments: list[str]) -> int:
     """[ EXPRESSION ]"""
     if not arguments or arguments[-1] != "]":
-        raise CommandUsageError("-bash: [: missing `]'", 2)
+        raise CommandUsageError(f"{context.shell.name}: [: missing `]'", 2)
     return _test(context, "[", list(arguments[:-1]))
 
 
 def _test(context: MachineContext, name: str, words: list[str]) -> int:
     if not words:
         return 1
+    prefix = f"{context.shell.name}: {name}"
     if 2 <= len(words) <= 3 and words[0] != "(":
-        _check_short(name, words)
-    expression = _Expression(context, name, words)
+        _check_short(prefix, words)
+    expression = _Expression(context, prefix, words)
     value = expression.either()
     if expression.words:
-        raise CommandUsageError(f"-bash: {name}: too many arguments", 2)
+        raise CommandUsageError(f"{prefix}: too many arguments", 2)
     return int(not value)
 
 
@@ -41,9 +42,9 @@ def _check_short(name: str, words: list[str]) -> None:
         return
     rest = words[1:] if words[0] == "!" else words
     if len(rest) == 3:
-        raise CommandUsageError(f"-bash: {name}: {rest[1]}: binary operator expected", 2)
+        raise CommandUsageError(f"{name}: {rest[1]}: binary operator expected", 2)
     if len(rest) == 2 and rest[0] not in UNARY and rest[0] != "!":
-        raise CommandUsageError(f"-bash: {name}: {rest[0]}: unary operator expected", 2)
+        raise CommandUsageError(f"{name}: {rest[0]}: unary operator expected", 2)
 
 
 class _Expression:
@@ -86,18 +87,18 @@ class _Expression:
             del words[:2]
             return self._unary(operator, operand)
         if not words:
-            raise CommandUsageError(f"-bash: {self.name}: argument expected", 2)
+            raise CommandUsageError(f"{self.name}: argument expected", 2)
         return words.pop(0) != ""
 
     def _unary(self, operator: str, operand: str) -> bool:
         if operator == "-v":
             return operand in self.context.shell.variables
         if operator not in UNARY:
-            raise CommandUsageError(f"-bash: {self.name}: {operator}: unary operator expected", 2)
+            raise CommandUsageError(f"{self.name}: {operator}: unary operator expected", 2)
         return evaluate_unary(self.context.tree, self.context.cwd, operator, operand)
 
     def _binary(self, left: str, operator: str, right: str) -> bool:
         try:
             return evaluate_binary(self.context.tree, self.context.cwd, left, operator, right)
         except NotAnIntegerError as fault:
-            raise CommandUsageError(f"-bash: {self.name}: {fault}: integer expression expected", 2) from None
+            raise CommandUsageError(f"{self.name}: {fault}: integer expression expected", 2) from None

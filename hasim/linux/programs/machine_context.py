@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from typing import TypeVar
 
 from hasim.linux.execution_budget import get_cached, spend
 from hasim.linux.fast_replace import replace
@@ -12,6 +13,7 @@ from hasim.linux.filesystem import FileSystem, make_file_error
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import MutableWorld
 from hasim.linux.programs.context import ProgramContext
+from hasim.linux.services.systemd import finish_jobs
 from hasim.linux.shell.state import CommandStreams, ShellState
 from hasim.linux.storage.mounting import propagate_changes
 
@@ -19,6 +21,8 @@ _DISK = 50_000_000
 """The most characters that the files of a machine may hold together."""
 _ENTRIES = 100
 """The number of entries of a file system whose copying counts as one step."""
+
+T = TypeVar("T")
 
 
 class PowerLostError(Exception):
@@ -141,6 +145,14 @@ class MachineContext(ProgramContext):
                 break
             self.stage.step()
             self.check_power()
+
+    def wait_for_jobs(self, units: Sequence[str]) -> None:
+        """Let events happen until systemd has finished the jobs of these units."""
+        finish_jobs(self.stage, self.node, units)
+
+    def run_once(self, effect: Callable[[], T]) -> T:
+        """Return ``effect()``. A program that is run again after a wait, as in a resource agent, does not repeat it."""
+        return effect()
 
     def check_power(self) -> None:
         """Raise MachineGone if the machine is not on."""

@@ -6,8 +6,9 @@ from hasim.linux.programs.registry import register_module
 
 _MODULES = {
     "text.awk": "awk gawk",
-    "basic": "bash clear echo env false man nano passwd pwd seq service sh sleep su sudo timeout true vi vim watch"
-    " xargs yes",
+    "basic": "bash clear echo env false man nano nohup passwd printenv pwd seq service sh sleep su sudo timeout true"
+    " vi vim watch xargs yes",
+    "expr": "expr",
     "text.diff": "cmp diff",
     "system.nmcli": "ifdown ifup nmcli",
     "file_operations": "chmod chown cp install ln mkdir mv rm rmdir touch",

@@ -6,13 +6,14 @@ import re
 
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.arithmetic import ShellArithmeticError, evaluate
-from hasim.linux.shell.expansion import ExpansionError, compile_separators
+from hasim.linux.shell.expansion import compile_separators
 from hasim.linux.shell.interpreter import BUILTINS, ShellInterpreter, builtin
-from hasim.linux.shell.state import CommandStreams, FunctionReturn, LoopJump, ShellExit
+from hasim.linux.shell.state import CommandStreams, ExpansionError, FunctionReturn, LoopJump, ShellExit
 from hasim.linux.shell.tokens import RESERVED
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 
-_OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob"}
+_OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob", "a": "allexport"}
+_UNSUPPORTED_OPTIONS = frozenset({"C", "noclobber", "n", "noexec", "k", "keyword", "t", "onecmd", "posix"})
 _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false", "kill"})
 """Programs that are also built into bash; they behave like the files."""
 _NAME = re.compile(r"[A-Za-z_]\w*")
@@ -47,10 +48,15 @@ def _cd(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) 
     return 0
 
 
-@builtin("export", "declare", "typeset")
-def _export(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    state, status = shell.state, 0
-    if any(re.fullmatch(r"-\w*[^xpn\W]\w*", argument) for argument in arguments[1:]):
+@builtin("export", "declare", "typeset", "local", "readonly")
+def _declare(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
+    state, status, verb = shell.state, 0, arguments[0]
+    if verb == "local" and not shell.saved:
+        return _report_error(shell, streams, "local: can only be used in a function")
+    letters = "".join(argument[1:] for argument in arguments[1:] if argument.startswith("-"))
+    is_local = bool(shell.saved) and verb in ("local", "declare", "typeset") and "g" not in letters
+    is_readonly = verb == "readonly" or "r" in letters
+    if set(letters) - set("xpngr-") or ("n" in letters and verb != "export") or (is_readonly and not state.is_script):
         raise UnsupportedSyntaxError(" ".join(arguments[:2]))
     names = [argument for argument in arguments[1:] if not argument.startswith("-")]
     if not names:
@@ -59,24 +65,22 @@ def _export(shell: ShellInterpreter, arguments: list[str], streams: CommandStrea
     for argument in names:
         name, equals, value = argument.partition("=")
         if not _NAME.fullmatch(name):
-            status = _report_error(shell, streams, f"{arguments[0]}: `{argument}': not a valid identifier")
+            status = _report_error(shell, streams, f"{verb}: `{argument}': not a valid identifier")
             continue
+        if name in state.readonly and (equals or is_local):
+            status = _report_error(shell, streams, f"{name}: readonly variable")
+            continue
+        if is_local and name not in shell.saved[-1]:
+            shell.saved[-1][name] = state.variables.pop(name, None)
         if equals:
-            state.variables[name] = value
-        if arguments[0] == "export" or "-x" in arguments:
+            state.assign(name, value)
+        if is_readonly:
+            state.readonly |= {name}
+        if "n" in letters:
+            state.exported.discard(name)
+        elif verb == "export" or "x" in letters:
             state.exported.add(name)
     return status
-
-
-@builtin("local")
-def _local(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    if not shell.saved:
-        return _report_error(shell, streams, "local: can only be used in a function")
-    for argument in arguments[1:]:
-        name, _, value = argument.partition("=")
-        shell.saved[-1].setdefault(name, shell.state.variables.get(name))
-        shell.state.variables[name] = value
-    return 0
 
 
 @builtin("unset")
@@ -84,6 +88,8 @@ def _unset(shell: ShellInterpreter, arguments: list[str], streams: CommandStream
     for name in arguments[1:]:
         if name == "-f" or name == "-v":
             continue
+        if name in shell.state.readonly:
+            return _report_error(shell, streams, f"unset: {name}: cannot unset: readonly variable")
         if name in shell.state.variables and "-f" not in arguments:
             del shell.state.variables[name]
         else:
@@ -102,18 +108,18 @@ def _set(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams)
         return 0
     words = iter(arguments[1:])
     for word in words:
-        if word == "--" or not re.match(r"[-+][a-z]", word):
+        if word == "--" or not re.match(r"[-+][a-zA-Z]", word):
             state.positional = [*([] if word == "--" else [word]), *words]
-        elif word in ("-o", "+o"):
-            _switch(state.options, word[0], next(words, ""))
         else:
             for letter in word[1:]:
-                _switch(state.options, word[0], _OPTIONS.get(letter, letter))
+                _switch(state.options, word[0], next(words, "") if letter == "o" else _OPTIONS.get(letter, letter))
     return 0
 
 
 def _switch(options: set[str], sign: str, name: str) -> None:
     if sign == "-":
+        if name in _UNSUPPORTED_OPTIONS:
+            raise UnsupportedSyntaxError(f"the shell option {name}")
         options.add(name)
     else:
         options.discard(name)
@@ -176,7 +182,10 @@ def _source(shell: ShellInterpreter, arguments: list[str], streams: CommandStrea
     try:
         text = shell.host.tree.read(path)
     except OSError as error:
-        return _report_error(shell, streams, f"{name}: {error.strerror}")
+        _report_error(shell, streams, f"{name}: {error.strerror}")
+        if state.is_posix:
+            raise ShellExit(1) from None
+        return 1
     positional = state.positional
     if arguments[2:]:
         state.positional = arguments[2:]
@@ -220,15 +229,18 @@ def _read(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams
         if not word.startswith("-"):
             names.append(word)
             continue
+        if set(word) - set("-rsp"):
+            raise UnsupportedSyntaxError(f"read {word}")
         letters += word
         prompt = next(words, "") if word.endswith("p") else prompt
     names, raw, terminal = names or ["REPLY"], "r" in letters, streams.stdin.terminal
+    is_complete = terminal is not None or streams.stdin.text.find("\n", streams.stdin.place) >= 0
     line = terminal.read_line(prompt, echo="s" not in letters) if terminal else streams.stdin.read_line()
     text = line or "" if raw else re.sub(r"\\(.)", r"\1", line or "")
     fields = _split_fields(text, shell.state.variables.get("IFS", " \t\n"), len(names))
     for index, name in enumerate(names):
         shell.state.variables[name] = fields[index] if index < len(fields) else ""
-    return 1 if line is None else 0
+    return int(line is None or not is_complete)
 
 
 def _split_fields(text: str, marks: str, count: int) -> list[str]:
@@ -298,6 +310,7 @@ def _command(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
 @builtin("exec")
 def _exec(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) > 1:
+        shell.state.exit_trap = ""
         raise ShellExit(shell.run_external(arguments[1:], streams))
     raise UnsupportedSyntaxError("exec without a command")
 
@@ -313,15 +326,60 @@ def _let(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams)
     return int(value == 0)
 
 
-@builtin("trap", "readonly", "mapfile", "readarray", "getopts", "select", "coproc", "times", "pushd", "popd", "dirs")
-@builtin("bg", "fg", "disown", "suspend", "fc", "bind", "caller", "compgen", "complete", "compopt", "enable", "builtin")
+@builtin("trap")
+def _trap(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
+    """Set the EXIT trap of a script. Signal traps never run, because no signal is delivered to a running script."""
+    words = arguments[2:] if arguments[1:2] == ["--"] else arguments[1:]
+    conditions = {word.upper() for word in words[1:] or words}
+    if not shell.state.is_script or not words or words[0] in ("-p", "-l") or conditions & {"ERR", "DEBUG", "RETURN"}:
+        raise UnsupportedSyntaxError("the shell's trap, except for EXIT and signals in a script")
+    if conditions & {"EXIT", "0"}:
+        shell.state.exit_trap = "" if words[0] == "-" or len(words) == 1 else words[0]
+    return 0
+
+
+@builtin("getopts")
+def _getopts(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
+    if len(arguments) < 3:
+        return _report_error(shell, streams, "getopts: usage: getopts optstring name [arg ...]", 2)
+    (_, letters, name), variables = arguments[:3], shell.state.variables
+    words, given = arguments[3:] or shell.state.positional, variables.get("OPTIND", "")
+    index = max(int(given[:9]), 1) if given.isdecimal() else 1
+    # The position within a word such as -abc is valid only while OPTIND is unchanged.
+    offset = int(variables.pop(f"getopts {index}", "1"))
+    word = words[index - 1] if index <= len(words) else ""
+    variables.pop("OPTARG", None)
+    if word == "--" or not word.startswith("-") or offset >= len(word):
+        variables.update({name: "?", "OPTIND": str(index + (word == "--"))})
+        return 1
+    letter, rest, problem = word[offset], word[offset + 1 :], ""
+    if letter == ":" or letter not in letters:
+        problem = "illegal option"
+    elif f"{letter}:" in letters and (rest or index < len(words)):
+        variables["OPTARG"], index, rest = rest or words[index], index + (not rest), ""
+    elif f"{letter}:" in letters:
+        problem = "option requires an argument"
+    if rest:
+        variables[f"getopts {index}"] = str(offset + 1)
+    variables.update({name: "?" if problem else letter, "OPTIND": str(index + (not rest))})
+    if problem and letters.startswith(":"):
+        variables.update({name: "?" if problem == "illegal option" else ":", "OPTARG": letter})
+    elif problem:
+        _report_error(shell, streams, f"{problem} -- {letter}")
+    return 0
+
+
+@builtin("mapfile", "readarray", "select", "coproc", "times", "pushd", "popd", "dirs")
+@builtin("bg", "fg", "suspend", "fc", "bind", "caller", "compgen", "complete", "compopt", "enable", "builtin")
 def _refused(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     raise UnsupportedSyntaxError(f"the shell's {arguments[0]}")
 
 
-@builtin("umask", "wait", "jobs", "hash", "shopt", "ulimit")
+@builtin("umask", "wait", "jobs", "disown", "hash", "shopt", "ulimit")
 def _ignored(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     """Accept builtins that have no effect here, as background jobs and limits are not simulated."""
+    if arguments[0] in ("wait", "jobs") and "!" in shell.state.variables:
+        raise UnsupportedSyntaxError(f"{arguments[0]} after a command in the background")
     if arguments[0] == "umask" and len(arguments) == 1:
         streams.out("0022\n")
     return 0

@@ -6,14 +6,14 @@ The order is: braces, tilde, parameters, commands and arithmetic, splitting into
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 
 from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.posix_regex import RegexMatch
 from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import evaluate
-from hasim.linux.shell.state import ShellState
+from hasim.linux.shell.state import ExpansionError, ShellState, UnsetParameterError
 from hasim.linux.shell.syntax_tree import (
     ArithmeticExpansion,
     CommandList,
@@ -23,12 +23,14 @@ from hasim.linux.shell.syntax_tree import (
     Part,
     Word,
 )
+from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 
 _HOLE = "\ue000"
-
-
-class ExpansionError(Exception):
-    """An expansion failed; ``str()`` is bash's message without the program's name."""
+_DYNAMIC_VARIABLES = frozenset({
+    "RANDOM", "SRANDOM", "SECONDS", "EPOCHSECONDS", "EPOCHREALTIME", "LINENO", "FUNCNAME", "BASH_SOURCE",
+    "BASH_REMATCH", "BASHPID", "PIPESTATUS", "PPID", "-",
+})  # fmt: skip
+"""Variables that bash computes and hasim does not."""
 
 
 class WordExpander:
@@ -92,8 +94,8 @@ class WordExpander:
         """Return the fields that a word is split into, still as patterns."""
         done: list[str] = []
         current: str | None = None
-        for part in self._with_home(word):
-            if isinstance(part, LiteralText):
+        for part, is_nested in self._flatten(word):
+            if isinstance(part, LiteralText) and (part.quoted or not is_nested):
                 current = (current or "") + (globbing.escape(part.text) if part.quoted else part.text)
             elif isinstance(part, ParameterExpansion) and (part.name, part.quoted, part.operator) == ("@", True, ""):
                 pieces = [globbing.escape(argument) for argument in self.state.positional]
@@ -103,6 +105,19 @@ class WordExpander:
             else:
                 done, current = self._split_value(done, current, self._value(part))
         return done if current is None else [*done, current]
+
+    def _flatten(self, word: Word, is_nested: bool = False) -> Iterator[tuple[Part, bool]]:
+        """Yield a word's parts, with an unquoted ``${name:-word}`` or ``${name:+word}`` replaced by those of `word`."""
+        for part in self._with_home(word):
+            if (
+                isinstance(part, ParameterExpansion)
+                and not part.quoted
+                and part.operator in (":-", "-", ":+", "+")
+                and _is_absent(part, self._variable(part.name)) == part.operator.endswith("-")
+            ):
+                yield from self._flatten(part.argument, True)
+            else:
+                yield part, is_nested
 
     def _split_value(self, done: list[str], current: str | None, value: str) -> tuple[list[str], str | None]:
         """Split an unquoted value at the characters in IFS.
@@ -156,7 +171,8 @@ class WordExpander:
         if name == "#":
             return str(len(state.positional))
         if name in "@*":
-            return " ".join(state.positional) if state.positional else None
+            separator = state.variables.get("IFS", " ")[:1] if name == "*" else " "
+            return separator.join(state.positional) if state.positional else None
         if name == "0":
             return state.name
         if name.isdigit():
@@ -165,23 +181,29 @@ class WordExpander:
             return state.cwd
         if name == "OLDPWD":
             return state.previous or None
+        if name in _DYNAMIC_VARIABLES and name not in state.variables:
+            raise UnsupportedSyntaxError(f"the shell variable ${name}")
         return state.variables.get(name)
 
     def _parameter(self, part: ParameterExpansion) -> str:
         value = self._variable(part.name)
         operator = part.operator
+        if part.name in "@*" and operator and operator[-1] not in "-+?":
+            raise UnsupportedSyntaxError(f"substrings and patterns of ${part.name}")
+        if operator == "indirect":
+            return (self._variable(value) or "") if value else ""
         if operator == "length":
             return str(len(value or ""))
         if not operator:
             if value is None and "nounset" in self.state.options and part.name not in "@*":
-                raise ExpansionError(f"{part.name}: unbound variable")
+                raise UnsetParameterError(f"{part.name}: unbound variable")
             return value or ""
         if operator in (":-", "-", ":=", "=", ":+", "+", ":?", "?"):
             return self._conditional(part, value)
         return self._edited(part, value or "")
 
     def _conditional(self, part: ParameterExpansion, value: str | None) -> str:
-        absent = value is None or (part.operator.startswith(":") and value == "")
+        absent = _is_absent(part, value)
         kind = part.operator[-1]
         if kind == "+":
             return "" if absent else self.expand_text(part.argument)
@@ -189,9 +211,9 @@ class WordExpander:
             return value or ""
         argument = self.expand_text(part.argument)
         if kind == "=":
-            self.state.variables[part.name] = argument
+            self.state.assign(part.name, argument)
         if kind == "?":
-            raise ExpansionError(f"{part.name}: {argument or 'parameter null or not set'}")
+            raise UnsetParameterError(f"{part.name}: {argument or 'parameter null or not set'}")
         return argument
 
     def _edited(self, part: ParameterExpansion, value: str) -> str:
@@ -241,6 +263,11 @@ class WordExpander:
             return new
 
         return globbing.compile_glob(old).replace(value, replacement, most=0 if part.operator == "//" else 1)[0]
+
+
+def _is_absent(part: ParameterExpansion, value: str | None) -> bool:
+    """Return whether a value counts as missing: unset or, for operators with a colon, empty."""
+    return value is None or (part.operator.startswith(":") and value == "")
 
 
 def compile_separators(marks: str) -> str:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from hasim.linux.execution_budget import enter_nested, get_cached, spend
@@ -11,11 +12,12 @@ from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.linux.shell import globbing, syntax_tree
 from hasim.linux.shell.arithmetic import ShellArithmeticError
 from hasim.linux.shell.conditions import NUMERIC, evaluate_binary, evaluate_unary
-from hasim.linux.shell.expansion import ExpansionError, WordExpander
-from hasim.linux.shell.parser import parse_lines
+from hasim.linux.shell.expansion import WordExpander
+from hasim.linux.shell.parser import parse_assignment, parse_lines
 from hasim.linux.shell.redirection import RedirectionError, Redirector
 from hasim.linux.shell.state import (
     CommandStreams,
+    ExpansionError,
     FunctionReturn,
     InputStream,
     LineAborted,
@@ -23,6 +25,7 @@ from hasim.linux.shell.state import (
     ShellExit,
     ShellHost,
     ShellState,
+    UnsetParameterError,
     collect,
 )
 from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
@@ -31,6 +34,7 @@ from hasim.linux.tty import TerminalWait
 _COMMAND = 40
 """The steps of the budget that every command costs."""
 NOT_FOUND, NOT_EXECUTABLE = 127, 126
+_DECLARATIONS = frozenset({"local", "export", "declare", "typeset", "readonly"})
 
 
 _Compound = (
@@ -88,33 +92,71 @@ class ShellInterpreter:
             status = self.state.status = 2
         return status
 
+    def run_script(self, text: str, streams: CommandStreams) -> int:
+        """Run a text as the whole input of this shell, then its EXIT trap. Returns the exit status."""
+        return self._run_to_exit(lambda shell, own: shell.run_text(text, own), streams)
+
+    def _run_to_exit(self, body: Callable[[ShellInterpreter, CommandStreams], int], streams: CommandStreams) -> int:
+        try:
+            status = body(self, streams)
+        except (ShellExit, FunctionReturn) as end:
+            status = end.status
+        except LoopJump:
+            status = 0
+        if self.state.exit_trap:
+            self.state.status = status
+            try:
+                self.run_text(self.state.exit_trap, streams)
+            except ShellExit as end:
+                return end.status
+        return status
+
     # -- lists -------------------------------------------------------------------------------------------------
 
     def run_sequence(self, tree: syntax_tree.CommandList, streams: CommandStreams) -> int:
         """Run the lists of a sequence in order and return the status of the last."""
-        if tree.background:
+        if tree.background and not self.state.is_script:
             raise UnsupportedSyntaxError("commands in the background (&)")
-        for item in tree.items:
+        for index, item in enumerate(tree.items):
             try:
-                self._and_or(item, streams)
+                (self._start_background if index in tree.background else self._and_or)(item, streams)
             except TerminalWait as wait:
                 wait.has_later_commands |= item is not tree.items[-1]
                 raise
-        return self.state.status
+        return self.state.status if tree.items else 0
+
+    def _start_background(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
+        command = tree.first.commands[0] if len(tree.first.commands) == 1 and not tree.rest else None
+        if not isinstance(command, syntax_tree.SimpleCommand):
+            raise UnsupportedSyntaxError("compound commands in the background (&)")
+
+        def start(inner: ShellInterpreter, own: CommandStreams) -> int:
+            with inner._report_errors(own):
+                inner._redirected(command.redirects, own)
+                pid = self.host.start_background(inner._expand_words(command.words, inner._expander(own)))
+                self.state.variables["!"] = str(pid)
+            return 0
+
+        self.run_subshell(start, streams)
+        self.state.status = 0
 
     def _and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
-        last = not tree.rest
-        try:
-            self._pipeline(tree.first, streams)
-            for index, (operator, pipeline) in enumerate(tree.rest):
-                if (self.state.status == 0) == (operator == "&&"):
-                    last = index == len(tree.rest) - 1
-                    self._pipeline(pipeline, streams)
-        except TerminalWait as wait:
-            wait.has_later_commands |= not last
-            raise
-        if last and self.state.status and "errexit" in self.state.options and not self.guarded:
-            raise ShellExit(self.state.status)
+        for index, (operator, pipeline) in enumerate((("", tree.first), *tree.rest)):
+            if operator and (self.state.status == 0) != (operator == "&&"):
+                continue
+            last = index == len(tree.rest)
+            is_condition = not last or pipeline.negated
+            self.guarded += is_condition
+            try:
+                self._pipeline(pipeline, streams)
+            except TerminalWait as wait:
+                wait.has_later_commands |= not last
+                raise
+            finally:
+                self.guarded -= is_condition
+            is_checked = "errexit" in self.state.options and not (is_condition or self.guarded)
+            if is_checked and self.state.status and _has_own_status(pipeline):
+                raise ShellExit(self.state.status)
 
     def _pipeline(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> None:
         begun = self.host.now
@@ -156,17 +198,18 @@ class ShellInterpreter:
         """Run a function with a copy of this shell and return the exit status."""
         inner = ShellInterpreter(self.host, self.state.copy(), self.loops, self.guarded)
         inner.saved, inner.sourced = [dict(frame) for frame in self.saved], self.sourced
-        try:
-            return body(inner, streams)
-        except (ShellExit, FunctionReturn) as end:
-            return end.status
-        except LoopJump:
-            return 0
+        return inner._run_to_exit(body, streams)
 
     def substitute(self, body: syntax_tree.CommandList, streams: CommandStreams) -> str:
         """Return the standard output of commands, for ``$(...)``."""
         pieces: list[str] = []
-        status = self.run_subshell(lambda inner, s: inner.run_sequence(body, s), streams.with_sink(1, collect(pieces)))
+
+        def run(inner: ShellInterpreter, own: CommandStreams) -> int:
+            if not inner.state.is_posix:
+                inner.state.options.discard("errexit")
+            return inner.run_sequence(_expand_file_shorthand(body), own)
+
+        status = self.run_subshell(run, streams.with_sink(1, collect(pieces)))
         self.state.status = self.substituted = status
         return "".join(pieces)
 
@@ -175,23 +218,28 @@ class ShellInterpreter:
     def run_command(self, tree: syntax_tree.Command, streams: CommandStreams) -> int:
         """Run one command and return its status. If an expansion fails, the rest of the line is skipped, as in bash."""
         spend(_COMMAND)
+        with self._report_errors(streams), enter_nested():
+            if isinstance(tree, syntax_tree.SimpleCommand):
+                return self._simple(tree, streams)
+            if isinstance(tree, syntax_tree.FunctionDefinition):
+                self.state.functions[tree.name] = tree.body
+                return 0
+            return self._compound(tree, self._redirected(tree.redirects, streams))
+        return 1
+
+    @contextmanager
+    def _report_errors(self, streams: CommandStreams) -> Iterator[None]:
+        """Print the error that ends a command, and abort the line or the script where bash does."""
         try:
-            with enter_nested():
-                if isinstance(tree, syntax_tree.SimpleCommand):
-                    return self._simple(tree, streams)
-                if isinstance(tree, syntax_tree.FunctionDefinition):
-                    self.state.functions[tree.name] = tree.body
-                    return 0
-                return self._compound(tree, self._redirected(tree.redirects, streams))
+            yield
         except RedirectionError as error:
             streams.err(f"{self.state.name}: {error}\n")
-            return 1
         except OSError as error:
             streams.err(f"{self.state.name}: write error: {error.strerror}\n")
-            return 1
         except (ExpansionError, ShellArithmeticError) as error:
             streams.err(f"{self.state.name}: {error}\n")
-            raise LineAborted(1) from None
+            is_fatal = self.state.is_posix or isinstance(error, UnsetParameterError) or "errexit" in self.state.options
+            raise (ShellExit if is_fatal and self.state.is_script else LineAborted)(1) from None
 
     def _compound(self, tree: _Compound, streams: CommandStreams) -> int:
         if isinstance(tree, syntax_tree.CommandGroup):
@@ -269,7 +317,6 @@ class ShellInterpreter:
         for condition, body in tree.clauses:
             if self._holds(condition, streams):
                 return self.run_sequence(body, streams)
-        self.state.status = 0
         return self.run_sequence(tree.otherwise, streams)
 
     def _holds(self, condition: syntax_tree.CommandList, streams: CommandStreams) -> bool:
@@ -316,7 +363,6 @@ class ShellInterpreter:
         subject = expander.expand_text(tree.word)
         for choices, body in tree.clauses:
             if any(globbing.is_match(expander.expand_glob(choice), subject) for choice in choices):
-                self.state.status = 0
                 return self.run_sequence(body, streams)
         return 0
 
@@ -328,18 +374,28 @@ class ShellInterpreter:
     def _simple(self, tree: syntax_tree.SimpleCommand, streams: CommandStreams) -> int:
         expander = self._expander(streams)
         self.substituted = 0
-        words = self._unaliased(expander.expand_fields(tree.words))
+        words = self._unaliased(self._expand_words(tree.words, expander))
         inner = self._redirected(tree.redirects, streams)
         values = {}
         for assignment in tree.assignments:
             old = self.state.variables.get(assignment.name, "") if assignment.append else ""
             values[assignment.name] = old + expander.expand_text(assignment.value)
+            if not words:
+                self.state.assign(assignment.name, values[assignment.name])
         if not words:
-            self.state.variables.update(values)
             return self.substituted
         if "xtrace" in self.state.options:
             streams.err("+ " + " ".join(words) + "\n")
         return self._call(words, values, inner)
+
+    def _expand_words(self, words: tuple[syntax_tree.Word, ...], expander: WordExpander) -> list[str]:
+        """Expand a command's words. Assignments after ``local`` and similar builtins are not split into fields."""
+        fields = expander.expand_fields(words[:1])
+        is_declaration = len(fields) == 1 and fields[0] in _DECLARATIONS
+        for word in words[1:]:
+            is_assignment = is_declaration and parse_assignment(word) is not None
+            fields += [expander.expand_text(word)] if is_assignment else expander.expand_fields([word])
+        return fields
 
     def _unaliased(self, words: list[str]) -> list[str]:
         if words and words[0] in self.state.aliases:
@@ -350,13 +406,16 @@ class ShellInterpreter:
         name = words[0]
         if name in self.state.functions or name in BUILTINS:
             old = {key: self.state.variables.get(key) for key in values}
+            added = values.keys() - self.state.exported
             self.state.variables.update(values)
+            self.state.exported |= added
             try:
                 if name in self.state.functions:
                     return self._function(words, streams)
                 return BUILTINS[name](self, words, streams)
             finally:
                 self.restore(old)
+                self.state.exported -= added
         return self.run_external(words, streams, values)
 
     def restore(self, old: dict[str, str | None]) -> None:
@@ -375,6 +434,7 @@ class ShellInterpreter:
         except FunctionReturn as end:
             return end.status
         finally:
+            self.state.readonly = self.state.readonly.difference(self.saved[-1])
             self.restore(self.saved.pop())
             self.state.positional = positional
 
@@ -417,6 +477,28 @@ def _format_times(real: float, portable: bool) -> str:
     return "\n" * (not portable) + "".join(
         form.format(name, seconds // 60, seconds if portable else seconds % 60) for name, seconds in rows
     )
+
+
+def _has_own_status(pipeline: syntax_tree.Pipeline) -> bool:
+    """Return whether ``set -e`` checks a pipeline itself, rather than the commands in its body."""
+    if len(pipeline.commands) != 1:
+        return True
+    command = pipeline.commands[0]
+    if isinstance(command, syntax_tree.CommandGroup):
+        return command.subshell
+    return isinstance(
+        command, syntax_tree.SimpleCommand | syntax_tree.ConditionalCommand | syntax_tree.ArithmeticCommand
+    )
+
+
+def _expand_file_shorthand(body: syntax_tree.CommandList) -> syntax_tree.CommandList:
+    """Turn the body of ``$(< file)`` into ``cat < file``."""
+    match body.items:
+        case (syntax_tree.AndOrList(syntax_tree.Pipeline((syntax_tree.SimpleCommand((), (), (redirect,)),)), ()),):
+            if redirect.operator == "<":
+                command = syntax_tree.SimpleCommand((), ((syntax_tree.LiteralText("/usr/bin/cat"),),), (redirect,))
+                return syntax_tree.CommandList((syntax_tree.AndOrList(syntax_tree.Pipeline((command,))),))
+    return body
 
 
 def _runner(command: syntax_tree.Command) -> Callable[[ShellInterpreter, CommandStreams], int]:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from functools import lru_cache
 
-from hasim.linux.execution_budget import enter_nested
+from hasim.linux.execution_budget import enter_nested, isolate_execution
 from hasim.linux.shell import syntax_tree, word_parser
 from hasim.linux.shell.conditions import BINARY, UNARY
 from hasim.linux.shell.tokens import REDIRECTIONS, ShellTokenReader
@@ -86,6 +87,7 @@ def _plain(word: syntax_tree.Word) -> str:
 
 
 _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=")
+_CACHED_LENGTH = 200
 
 
 def parse(text: str) -> syntax_tree.CommandList:
@@ -95,6 +97,29 @@ def parse(text: str) -> syntax_tree.CommandList:
 
 def parse_lines(text: str) -> Iterator[syntax_tree.CommandList]:
     """Parse the lines of a text one at a time, so that those before a syntax error can be run."""
+    if len(text) < _CACHED_LENGTH:
+        yield from _iter_lines(text)
+        return
+    lines, error = _parse_script(text)
+    yield from lines
+    if error is not None:
+        raise error.with_traceback(None)
+
+
+@lru_cache(maxsize=32)
+def _parse_script(text: str) -> tuple[tuple[syntax_tree.CommandList, ...], Exception | None]:
+    """Return the lines of a script up to the first error, and that error."""
+    lines: list[syntax_tree.CommandList] = []
+    try:
+        # The result is cached, so it must not depend on the caller's nesting depth.
+        with isolate_execution():
+            lines.extend(_iter_lines(text))
+    except (word_parser.ShellSyntaxError, word_parser.UnsupportedSyntaxError) as error:
+        return tuple(lines), error
+    return tuple(lines), None
+
+
+def _iter_lines(text: str) -> Iterator[syntax_tree.CommandList]:
     parser = _Parser(text, _parse, 0)
     while parser.skip_blank_lines():
         yield parser.parse_sequence(frozenset({"\n"}))
@@ -220,7 +245,7 @@ class _Parser(ConditionParser):
                 if self.token.text not in REDIRECTIONS:
                     break
                 redirects.append(self._redirect())
-            elif not words and (assignment := _assignment(self.token.word)):
+            elif not words and (assignment := parse_assignment(self.token.word)):
                 assignments.append(assignment)
                 self.advance()
             else:
@@ -233,7 +258,7 @@ class _Parser(ConditionParser):
         self, words: list[syntax_tree.Word], assignments: list[syntax_tree.VariableAssignment]
     ) -> None:
         """Refuse ``name=(...)``, since arrays are not simulated."""
-        if assignments and not words and self.text[self.token.start - 1] == "=":
+        if (assignments or words) and self.text[self.token.start - 1] == "=":
             raise word_parser.UnsupportedSyntaxError("arrays")
 
     def _arithmetic(self, start: int, end: int) -> syntax_tree.Word:
@@ -424,7 +449,8 @@ class _Parser(ConditionParser):
         return tuple(patterns), body
 
 
-def _assignment(word: syntax_tree.Word) -> syntax_tree.VariableAssignment | None:
+def parse_assignment(word: syntax_tree.Word) -> syntax_tree.VariableAssignment | None:
+    """Return the assignment that a word spells, or None."""
     first = word[0] if word else None
     if not isinstance(first, syntax_tree.LiteralText) or first.quoted:
         return None

@@ -6,9 +6,12 @@ from dataclasses import dataclass
 
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.arithmetic import ShellArithmeticError
-from hasim.linux.shell.expansion import ExpansionError, WordExpander
-from hasim.linux.shell.state import CommandStreams, InputStream, ShellHost, ShellState, Sink
+from hasim.linux.shell.expansion import WordExpander
+from hasim.linux.shell.state import CommandStreams, ExpansionError, InputStream, ShellHost, ShellState, Sink
 from hasim.linux.shell.syntax_tree import Redirect, Word
+from hasim.linux.shell.word_parser import UnsupportedSyntaxError
+
+_OUTPUT_DEVICES = {"/dev/stdout": "1", "/dev/stderr": "2"}
 
 
 class RedirectionError(Exception):
@@ -32,6 +35,8 @@ class Redirector:
 
     def _redirect(self, redirect: Redirect, streams: CommandStreams) -> None:
         operator = redirect.operator
+        if operator == "<>" or (operator.startswith("<") and operator != "<&" and redirect.fd):
+            raise UnsupportedSyntaxError(f"the redirection {redirect.fd}{operator}")
         if operator in ("<<", "<<<"):
             text = self._document(redirect.target)
             streams.stdin = InputStream(text + "\n" if operator == "<<<" else text)
@@ -42,6 +47,10 @@ class Redirector:
         target = fields[0]
         if operator in (">&", "<&") and (target == "-" or target.isdigit()):
             self._duplicate(redirect.fd, target, streams)
+        elif target in _OUTPUT_DEVICES and operator in (">", ">>"):
+            self._duplicate(redirect.fd, _OUTPUT_DEVICES[target], streams)
+        elif target.startswith(("/dev/tcp/", "/dev/udp/")):
+            raise UnsupportedSyntaxError(f"redirections to {target[:8]}")
         elif operator == "<":
             streams.stdin = InputStream(self._read(target))
         elif operator in ("&>", "&>>", ">&"):

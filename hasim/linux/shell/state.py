@@ -85,7 +85,10 @@ def _nowhere(text: str) -> None:
 
 @dataclass
 class ShellState:
-    """The variables, functions, options and other state of one shell; a subshell has a copy."""
+    """The variables, functions, options and other state of one shell; a subshell has a copy.
+
+    ``is_script`` is false for a login shell. ``is_posix`` is true if the shell was started as ``sh``.
+    """
 
     cwd: str = "/root"
     previous: str = ""
@@ -98,10 +101,23 @@ class ShellState:
     history: tuple[str, ...] = ()
     name: str = NAME
     status: int = 0
+    is_script: bool = False
+    is_posix: bool = False
+    readonly: frozenset[str] = frozenset()
+    exit_trap: str = ""
+
+    def assign(self, name: str, value: str) -> None:
+        """Set a variable; raise ExpansionError if it is read-only."""
+        if name in self.readonly:
+            raise ExpansionError(f"{name}: readonly variable")
+        self.variables[name] = value
+        if "allexport" in self.options:
+            self.exported.add(name)
 
     def copy(self) -> ShellState:
         """Return a copy for a subshell."""
         other = copy(self)
+        other.exit_trap = ""
         other.variables = dict(self.variables)
         other.exported = set(self.exported)
         other.functions = dict(self.functions)
@@ -139,6 +155,17 @@ class ShellHost(Protocol):
         state: ShellState,
     ) -> int:
         """Run the program at ``path`` and return its exit status; ``arguments`` begin with its name."""
+
+    def start_background(self, arguments: list[str]) -> int:
+        """Start a program in the background and return its process ID."""
+
+
+class ExpansionError(Exception):
+    """An expansion or assignment failed; ``str()`` is bash's message without the program's name."""
+
+
+class UnsetParameterError(ExpansionError):
+    """A required parameter is not set, which ends a script."""
 
 
 class ShellExit(Exception):

@@ -10,6 +10,8 @@ from hasim.linux.shell import syntax_tree
 _ENDS = frozenset(" \t\n;&|<>()")
 _NAME = re.compile(r"[A-Za-z_]\w*|[0-9?$#@*!-]")
 _BRACED = re.compile(r"[A-Za-z_]\w*|[0-9]+|[?$#@*!-]")
+_INDIRECT = re.compile(r"!(\w+)(\}?)")
+_LITERAL_IN_QUOTES = re.compile(r"""'|\\[^$`"\\}\n]""")
 _PARAMETER_OPERATORS = (
     ":-",
     ":=",
@@ -159,13 +161,18 @@ class WordReader:
         end = match.end() if match else self.place
         if end >= len(self.text):
             raise make_unmatched_error("`")
-        body = re.sub(r"\\([$`\\])", r"\1", self.text[self.place + 1 : end])
+        body = re.sub(r'\\([$`\\"])' if quoted else r"\\([$`\\])", r"\1", self.text[self.place + 1 : end])
         self.place = end + 1
         return syntax_tree.CommandSubstitution(self.parse(body, 0, False)[0], quoted)
 
     def _braced(self, quoted: bool) -> syntax_tree.ParameterExpansion:
         start = self.place
         self.place += 2
+        if indirect := _INDIRECT.match(self.text, self.place):
+            if not indirect[2]:
+                raise UnsupportedSyntaxError("indirect expansion with an operator")
+            self.place = indirect.end()
+            return syntax_tree.ParameterExpansion(indirect[1], quoted, "indirect")
         length = self.text.startswith("#", self.place) and not self.text.startswith("#}", self.place)
         name = _BRACED.match(self.text, self.place + length)
         if name is None:
@@ -179,7 +186,7 @@ class WordReader:
         else:
             operator = next((o for o in _PARAMETER_OPERATORS if self.text.startswith(o, self.place)), "")
             self.place += len(operator)
-            argument = self._argument(quoted) if operator else ()
+            argument = self._argument(quoted and operator[-1] in "-=+?") if operator else ()
         if not self.text.startswith("}", self.place):
             raise (
                 make_unmatched_error("}")
@@ -190,9 +197,14 @@ class WordReader:
         return syntax_tree.ParameterExpansion(name.group(), quoted, operator, argument)
 
     def _argument(self, quoted: bool) -> syntax_tree.Word:
+        """Read the word after an operator; if it is ``quoted``, single quotes and most backslashes are literal."""
         parts: list[syntax_tree.Part] = []
         while self.place < len(self.text) and self.text[self.place] != "}":
-            parts += self._piece()
+            if quoted and _LITERAL_IN_QUOTES.match(self.text, self.place):
+                parts.append(syntax_tree.LiteralText(self.text[self.place], True))
+                self.place += 1
+            else:
+                parts += self._piece()
         return _joined(parts)
 
     def _ansi(self) -> syntax_tree.LiteralText:

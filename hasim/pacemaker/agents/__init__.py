@@ -15,10 +15,12 @@ from hasim.pacemaker.agents.base import (
     AgentCall,
     ResourceAgent,
     find_agent,
+    find_installed_agent,
     format_agent_name,
     is_running,
     list_agents,
     register_agent,
+    resolve_agent,
 )
 from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED, UNIMPLEMENTED
 
@@ -36,8 +38,10 @@ __all__ = [
     "AgentCall",
     "ResourceAgent",
     "find_agent",
+    "find_installed_agent",
     "format_agent_name",
     "is_running",
     "list_agents",
     "register_agent",
+    "resolve_agent",
 ]

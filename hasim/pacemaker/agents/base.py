@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, ClassVar
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, ClassVar
 
+from hasim.linux.packages.agent_files import format_model_call, read_agent_script
 from hasim.pacemaker.agents.ocf import UNIMPLEMENTED
 
 if TYPE_CHECKING:
@@ -19,20 +20,32 @@ DEFAULT_TIMEOUT = 20
 
 @dataclass(frozen=True, slots=True)
 class ActionResult:
-    """The result of an action: exit status ``rc`` and exit ``reason``, available in ``after`` ms."""
+    """The result of an action: exit status ``rc`` and exit ``reason``, available in ``after`` ms.
+
+    ``stdout`` and ``stderr`` are the output of a script. ``is_volatile`` is true if a monitor's next run may differ
+    even though its machine stays the same.
+    """
 
     rc: int
     reason: str = ""
     after: int = 50
     status: int = 0
+    stdout: str = ""
+    stderr: str = ""
+    is_volatile: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class ActionPending:
-    """An unfinished action, to be called again with ``phase`` in ``after`` ms."""
+    """An unfinished action, to be called again with ``phase`` and the immutable ``progress`` in ``after`` ms.
+
+    ``note`` replaces the exit reason if the action times out.
+    """
 
     phase: str
     after: int
+    progress: Any = None
+    note: str = ""
 
 
 ActionOutcome = ActionResult | ActionPending
@@ -48,6 +61,11 @@ class AgentCall:
     phase: str = ""
     begun: int = 0
     by_hand: bool = False
+    progress: Any = None
+
+    def resume(self, pending: ActionPending) -> AgentCall:
+        """Return the call that continues an unfinished action."""
+        return replace(self, phase=pending.phase, progress=pending.progress)
 
     @property
     def machine(self) -> Machine:
@@ -122,6 +140,7 @@ class ResourceAgent:
 
 _agents: dict[str, ResourceAgent] = {}
 FENCE_STUB = "stonith:stand-in"
+SCRIPT = "script"
 
 
 def register_agent(*names: str) -> Callable[[type[ResourceAgent]], type[ResourceAgent]]:
@@ -146,13 +165,32 @@ def list_agents() -> Mapping[str, ResourceAgent]:
 
 
 def find_agent(agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()) -> ResourceAgent | None:
-    """Return the agent with this name, its stub if it is in ``stub_agents``, or None if it is not installed."""
+    """Return the agent with this name, its stub if it is in ``stub_agents``, or None if it is not installed.
+
+    An OCF agent without a model is run as a script, whose file may be missing on a machine.
+    """
     name = format_agent_name(agent_class, provider, type_)
     if name in stub_agents:
         return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
-    return _agents.get(name) or _agents.get(f"{agent_class}:*")
+    return _agents.get(name) or _agents.get(SCRIPT if agent_class == "ocf" else f"{agent_class}:*")
+
+
+def find_installed_agent(
+    machine: Machine, agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()
+) -> ResourceAgent | None:
+    """Return the agent that runs on a machine: as :func:`find_agent`, unless a user has changed its file."""
+    if agent_class == "ocf" and read_agent_script(machine.files, provider, type_):
+        return _agents[SCRIPT]
+    return find_agent(agent_class, provider, type_, stub_agents)
+
+
+def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[str, str]) -> ResourceAgent:
+    """Return the agent that can tell whether a resource runs: the model, unless a script has replaced it."""
+    provider, type_ = parameters.get("#provider"), parameters.get("#type", "")
+    script = read_agent_script(machine.files, provider, type_) if provider else ""
+    return _agents[SCRIPT] if provider and script and format_model_call(provider, type_) not in script else agent
 
 
 def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
     """Return whether a resource really runs on a machine; false if the machine is off."""
-    return machine.on and kind.is_running(machine, parameters)
+    return machine.on and resolve_agent(machine, kind, parameters).is_running(machine, parameters)

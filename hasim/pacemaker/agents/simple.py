@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
+from typing import ClassVar
 
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
 from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.pacemaker.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.pacemaker.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 
 QUICK = 60
+_SECONDS = re.compile(r"[0-9]{1,12}(\.[0-9]*)?|\.[0-9]+")
 
 
 @register_agent("ocf:heartbeat:anything")
@@ -116,21 +119,36 @@ class DelayAgent(StateFileAgent):
     """ocf:heartbeat:Delay: each action takes a configurable number of seconds."""
 
     parameters = ("startdelay", "stopdelay", "mondelay")
+    defaults: ClassVar[Mapping[str, str]] = {"startdelay": "20", "stopdelay": "30", "mondelay": "30"}
 
-    def _pause(self, call: AgentCall, name: str) -> int:
-        text = call.parameters.get(name) or call.parameters.get("startdelay") or "30"
-        return QUICK + (int(text) * 1000 if text.isdecimal() else 0)
+    def _get_delay(self, call: AgentCall, name: str) -> int:
+        """Return the delay in ms that a parameter sets."""
+        return round(float(call.parameters.get(name, self.defaults[name]) or 0) * 1000)
+
+    def validate_all(self, call: AgentCall) -> ActionResult:
+        """Check that the delays are numbers."""
+        if all(_SECONDS.fullmatch(call.parameters.get(name) or "0") for name in self.parameters):
+            return ActionResult(OK, after=QUICK)
+        return ActionResult(INVALID_ARGUMENTS, "Some of the instance parameters are invalid", QUICK)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return OK if the resource was started, after the delay."""
-        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=self._pause(call, "mondelay"))
+        """Return OK if the resource was started, after `mondelay`."""
+        if (check := self.validate_all(call)).rc:
+            return check
+        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=QUICK + self._get_delay(call, "mondelay"))
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Start the resource; this takes the time of `startdelay`."""
-        self._set(call, True)
-        return ActionResult(OK, after=self._pause(call, "startdelay"))
+        """Start the resource, then sleep for `startdelay`."""
+        return self._change(call, True, "startdelay")
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the resource; this takes the time of `stopdelay`."""
-        self._set(call, False)
-        return ActionResult(OK, after=self._pause(call, "stopdelay"))
+        """Stop the resource, then sleep for `stopdelay`."""
+        return self._change(call, False, "stopdelay")
+
+    def _change(self, call: AgentCall, up: bool, delay: str) -> ActionResult:
+        if self._is_up(call) == up:
+            return ActionResult(OK, after=QUICK)
+        if (check := self.validate_all(call)).rc:
+            return check
+        self._set(call, up)
+        return ActionResult(OK, after=QUICK + self._get_delay(call, delay))

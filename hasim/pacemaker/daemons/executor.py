@@ -14,7 +14,16 @@ from hasim.linux.mutable_world import on
 from hasim.linux.packages.executables import AGENTS
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
-from hasim.pacemaker.agents import NOT_INSTALLED, ActionOutcome, ActionPending, ActionResult, AgentCall, find_agent
+from hasim.pacemaker.agents import (
+    NOT_INSTALLED,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    find_agent,
+    find_installed_agent,
+)
+from hasim.pacemaker.agents.script import ScriptAgent
 from hasim.pacemaker.daemon_state import (
     ExecutorState,
     InFlightOperation,
@@ -149,22 +158,27 @@ def _advance(stage: MutableCluster, node: str, flight: InFlightOperation) -> Non
     left = flight.begun + request.timeout - stage.time
     if request.timeout and outcome.after > left:
         number = stage.schedule(left + REAPED, events.OperationTimeout(request.resource), node)
-        _set_in_flight(stage, node, replace(flight, event=number))
+        note = outcome.note if isinstance(outcome, ActionPending) else ""
+        _set_in_flight(stage, node, replace(flight, event=number, note=note))
     elif isinstance(outcome, ActionPending):
         number = stage.schedule(outcome.after, events.AgentStepDue(request.resource), node)
-        _set_in_flight(stage, node, replace(flight, event=number, phase=outcome.phase))
+        _set_in_flight(stage, node, replace(flight, event=number, phase=outcome.phase, progress=outcome.progress))
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         number = stage.schedule(outcome.after, exited, node)
-        _set_in_flight(stage, node, replace(flight, event=number))
+        _set_in_flight(stage, node, replace(flight, event=number, is_volatile=outcome.is_volatile))
 
 
 def _call_agent(stage: MutableCluster, node: str, flight: InFlightOperation) -> ActionOutcome:
     request = flight.request
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
+    names = request.agent_class, request.provider, request.type
+    if not flight.phase:
+        agent = find_installed_agent(stage.machines[node], *names, stage.stub_agents)
+    else:  # An action that has begun is not affected by changes to its agent's file.
+        agent = ScriptAgent() if flight.phase in ScriptAgent.phases else find_agent(*names, stage.stub_agents)
     if agent is None:
         return _fail_missing_agent(stage, request.type)
-    return agent.execute(AgentCall(stage, node, request, flight.phase, flight.begun))
+    return agent.execute(AgentCall(stage, node, request, flight.phase, flight.begun, progress=flight.progress))
 
 
 def _repeat_imported_failure(stage: MutableCluster, node: str, request: OperationRequest) -> ActionResult | None:
@@ -194,7 +208,7 @@ def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperatio
     request = flight.request
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     packaged = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
-    if request.agent_class != "ocf" or not packaged:
+    if request.agent_class != "ocf" or not packaged or flight.phase in ScriptAgent.phases:
         return None
     path = get_agent_path(request.agent_class, request.provider, request.type) or ""
     file = stage.machines[node].find_file(path)
@@ -244,7 +258,7 @@ def on_timeout(stage: MutableCluster, event: ScheduledEvent[events.OperationTime
     flight = _get_in_flight(stage, event)
     if flight:
         seconds = flight.request.timeout // 1000
-        reason = f"Resource agent did not complete within {seconds}s"
+        reason = flight.note or f"Resource agent did not complete within {seconds}s"
         _complete_operation(stage, event.node, flight, 1, TIMED_OUT, reason)
 
 
@@ -274,7 +288,10 @@ def _update_recurring(stage: MutableCluster, node: str, flight: InFlightOperatio
     if flight.repeat and old is None:
         return False
     same = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
-    number = _schedule_recurring(stage, node, request, result.exec_ms)
+    if flight.is_volatile:
+        number = stage.schedule(request.interval, events.MonitorDue(request.name), node)
+    else:
+        number = _schedule_recurring(stage, node, request, result.exec_ms)
     kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.begun)
     update_stack(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
     return not same

@@ -7,7 +7,9 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect, Element
 from hasim.linux.fast_replace import replace
-from hasim.pacemaker.agents import find_agent
+from hasim.pacemaker.agents import find_installed_agent
+from hasim.pacemaker.agents.script import ScriptAgent, read_metadata
+from hasim.pacemaker.agents.script_metadata import find_reloadable, list_entries
 from hasim.pacemaker.daemon_state import OperationRequest, set_controller
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, update_status
@@ -59,7 +61,7 @@ def build_entry(
     if not stage.dialect.records_partial_digests and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
     if name != f"{request.resource}{LAST_FAILURE}":
-        attributes |= _compute_restart_digest(stage, request) | _compute_secure_digest(stage, request)
+        attributes |= _compute_partial_digests(stage, node, request)
     return Element("lrm_rsc_op", attributes)
 
 
@@ -83,21 +85,35 @@ def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
     return {name: request.meta.get(f"CRM_meta_{name}", "") for name in names}
 
 
-def _compute_restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
-    """Return the parameters that need a restart and their digest, for agents that can reload."""
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
-    if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
+def _compute_partial_digests(stage: MutableCluster, node: str, request: OperationRequest) -> dict[str, str]:
+    """Return the digests that depend on the agent's metadata."""
+    machine = stage.machines[node]
+    agent = find_installed_agent(machine, request.agent_class, request.provider, request.type, stage.stub_agents)
+    if agent is None or not stage.dialect.records_partial_digests:
         return {}
-    names = [name for name in reversed(agent.parameters) if name not in agent.reloadable]
+    names, reloadable = agent.parameters, agent.reloadable
+    if isinstance(agent, ScriptAgent):
+        metadata = read_metadata(machine, request.provider, request.type)
+        names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))
+        reloadable = find_reloadable(metadata)
+    return _compute_restart_digest(request, names, reloadable) | _compute_secure_digest(request, names)
+
+
+def _compute_restart_digest(
+    request: OperationRequest, parameters: tuple[str, ...], reloadable: frozenset[str] | None
+) -> dict[str, str]:
+    """Return the parameters that need a restart and their digest, for agents that can reload."""
+    if reloadable is None or request.interval:
+        return {}
+    names = [name for name in reversed(parameters) if name not in reloadable]
     digest = parameter_digest(request.parameters, only=names)
     return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
 
 
-def _compute_secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
+def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...]) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of all others."""
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
-    names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
-    if not names or not stage.dialect.records_partial_digests:
+    names = [name for name in reversed(parameters) if name in SECRET]
+    if not names:
         return {}
     values = {**request.parameters, **request.meta}
     digest = parameter_digest(values, recurring=request.interval > 0, without=names)

@@ -14,6 +14,7 @@ from ipaddress import IPv4Address, IPv4Network
 
 from hasim.cib import Cib
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
+from hasim.linux.packages.agent_files import render_program
 from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.reachability import is_address
@@ -29,7 +30,6 @@ from hasim.session.scenarios.running_cluster import apply_initial_config, start_
 
 UNIT_TEXT = "[Unit]\nDescription={name} (a stand-in that does nothing)\n\n[Service]\nType=simple\nExecStart={program}\n"
 SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
-AGENT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a process that does nothing\n"
 PROGRAM_TEXT = "#!/bin/sh\n# a stand-in: runs on and does nothing\n"
 
 
@@ -80,7 +80,7 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
         match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
         path = get_agent_path("ocf", match[1], match[2]) if match is not None else None
         if path is not None and machine.find_file(path) is None:
-            machine = machine.with_file(path, AGENT_TEXT, now=now, mode=0o755)
+            machine = machine.with_file(path, render_program(path), now=now, mode=0o755)
     for name in requirements.list_service_names("systemd", "service"):
         machine = _add_unit(machine, name, now)
     for name in requirements.list_service_names("lsb"):

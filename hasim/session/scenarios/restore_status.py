@@ -199,7 +199,7 @@ def _run_operations(stage: MutableCluster, operation: str, instances: list[_Reco
             agent = find_agent(*names, stage.stub_agents)
             outcome = agent.execute(call) if agent is not None else None
             if isinstance(outcome, ActionPending):
-                waiting.append(replace(call, phase=outcome.phase))
+                waiting.append(call.resume(outcome))
                 pause = max(pause, outcome.after)
         calls = waiting
         stage.wait(pause)

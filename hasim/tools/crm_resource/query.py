@@ -10,7 +10,7 @@ from hasim.pacemaker.scheduler.history.sorting import find_active_range, sort_by
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
 from hasim.tools.crm_resource.invocation import NO_OBJECT, Invocation, ToolError, list_active_nodes
-from hasim.tools.crmsh.agents import find_providers, list_agent_names
+from hasim.tools.crmsh.agents import find_providers, list_agent_names, query_script_metadata
 from hasim.tools.status_format import DisplayOptions, build_resource_entries, render_entries
 from hasim.tools.status_format.collectives import build_resource_entry
 from hasim.tools.status_format.labels import describe_execution_status, format_agent, format_role
@@ -257,14 +257,19 @@ def list_alternatives(run: Invocation) -> int:
 
 
 def show_metadata(run: Invocation) -> int:
-    """--show-metadata: fail for an unknown agent; known agents are unsupported, as their metadata is not bundled."""
+    """--show-metadata: print the metadata of a script. That of packaged agents is not bundled, so is unsupported."""
     specification = run.parsed.get("show-metadata")
     standard, _, rest = specification.partition(":")
     provider, _, type_ = rest.partition(":") if standard == "ocf" else ("", "", rest)
     ending = "\nError performing operation: No such object"
     if not type_ or (standard == "ocf" and not provider):
         raise ToolError(f"crm_resource: '{specification}' is not a valid agent specification{ending}", NO_OBJECT)
-    if standard != "ocf" or specification in list_agent_names():
+    if text := query_script_metadata(specification):
+        if run.parsed.get("output-as") == "xml":
+            raise Unsupported("--show-metadata with XML output", "command", "show-metadata")
+        run.out(text)
+        return 0
+    if text is None and (standard != "ocf" or specification in list_agent_names()):
         raise Unsupported(f"the description of the agent {specification}", "command", "show-metadata")
     failed = f"Metadata query for {specification} failed: No such device or address"
     raise ToolError(f"crm_resource: {failed}{ending}", NO_OBJECT)

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from hasim.cib import Element, Unsupported
 from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent
+from hasim.pacemaker.agents import ActionResult, AgentCall, find_installed_agent
+from hasim.pacemaker.agents.script import ScriptAgent
 from hasim.pacemaker.daemon_state import OperationRequest
 from hasim.pacemaker.scheduler.configured_operations import operation_options
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
@@ -154,25 +155,28 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
 
 def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
     stage, node = context.stage, context.node
-    kind = find_agent(agent.standard, agent.provider, agent.type, stage.stub_agents)
-    if kind is None or (action == "validate-all" and not hasattr(kind, "validate_all")):
+    kind = find_installed_agent(context.machine, agent.standard, agent.provider, agent.type, stage.stub_agents)
+    if kind is None or (
+        action == "validate-all" and not (isinstance(kind, ScriptAgent) or hasattr(kind, "validate_all"))
+    ):
         raise Unsupported(f"the action {action} of {agent.name}", "command", action)
     names = agent.resource or "test", agent.standard, agent.provider, agent.type
     request = OperationRequest(*names, action, 0, agent.timeout, "", 0, parameters=agent.parameters)
-    begun, phase = stage.time, ""
+    call = AgentCall(stage, node, request, begun=stage.time, by_hand=True)
     while True:
-        outcome = kind.execute(AgentCall(stage, node, request, phase, begun, by_hand=True))
-        left = begun + agent.timeout - stage.time
+        outcome = kind.execute(call)
+        left = call.begun + agent.timeout - stage.time
         context.wait_until(lambda: False, min(outcome.after, left) / 1000)
         if outcome.after > left:
-            return ActionResult(1, "Resource agent did not exit within specified timeout", 0, _TIMED_OUT)
+            note = "" if isinstance(outcome, ActionResult) else outcome.note
+            return ActionResult(1, note or "Resource agent did not exit within specified timeout", 0, _TIMED_OUT)
         if isinstance(outcome, ActionResult):
             return outcome
-        phase = outcome.phase
+        call = call.resume(outcome)
 
 
 def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
-    stderr = f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else ""
+    stderr = done.stderr or (f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else "")
     if run.dialect.has_early_messages:
         _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, stderr)
         return
@@ -186,8 +190,8 @@ def _print_result(run: Invocation, agent: _AgentCall, command: str, done: Action
         run.warn(f"{head} could not be executed ({describe_execution_status(done.status, run.dialect)}{reason})")
     else:
         run.out(f"{head} returned {done.rc} ({describe_agent_exit(done.rc, run.dialect)}{reason})")
-    if stderr:
-        run.out(stderr)
+    for text in filter(None, (done.stdout, stderr)):
+        run.out(text)
 
 
 def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult, stderr: str) -> None:
@@ -196,8 +200,10 @@ def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: 
         run.out(f"{head} failed: '{describe_execution_status(done.status, run.dialect)}' ({done.status})")
     else:
         run.out(f"{head} returned: '{describe_agent_exit(done.rc, run.dialect)}' ({done.rc})")
-    if stderr and (action != "validate-all" or "verbose" in run.parsed):
-        run.out(f" >  stderr: {stderr}".rstrip("\n"))
+    if action != "validate-all" or "verbose" in run.parsed:
+        for source, text in (("stdout", done.stdout), ("stderr", stderr)):
+            for line in text.splitlines():
+                run.out(f" >  {source}: {line}")
 
 
 def _build_result_element(
@@ -216,6 +222,7 @@ def _build_result_element(
     }
     changed = (Element("override", {"name": name, "value": value, **about}) for name, value in given.items())
     below = [Element("overrides", {}, tuple(changed)), Element("agent-status", status)]
-    if stderr:
-        below.append(Element("command", {"code": str(done.rc)}, (Element("output", {"source": "stderr"}, (), stderr),)))
+    sources = (("stdout", done.stdout), ("stderr", stderr))
+    if output := tuple(Element("output", {"source": source}, (), text) for source, text in sources if text):
+        below.append(Element("command", {"code": str(done.rc)}, output))
     return Element("resource-agent-action", attributes, tuple(below))

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cache
 
-from hasim.cib import Element
+from hasim.cib import Element, Unsupported
+from hasim.linux.machine import Machine
+from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
 from hasim.pacemaker.agents import ResourceAgent
 from hasim.pacemaker.agents.import_all import list_agents
+from hasim.pacemaker.agents.script import run_metadata_action
+from hasim.pacemaker.agents.script_metadata import list_entries, parse_metadata
+from hasim.pacemaker.unsupported import get_agent_path
+from hasim.pacemaker.world import MutableCluster
 from hasim.tools.crmsh.agent_data import AGENTS
 
 FENCING_PARAMETERS = (
@@ -95,49 +101,93 @@ def _load_table() -> dict[str, tuple[list[str], list[str]]]:
     return table
 
 
-_added: ContextVar[Callable[[str], bool]] = ContextVar("added", default=lambda name: False)
+_node: ContextVar[tuple[MutableCluster, str] | None] = ContextVar("node", default=None)
 
 
 @contextmanager
-def use_extra_agents(is_installed: Callable[[str], bool]) -> Iterator[None]:
-    """Make the agents of additional packages known while `is_installed` reports them as present."""
-    token = _added.set(is_installed)
+def use_node_agents(stage: MutableCluster, node: str) -> Iterator[None]:
+    """Make the agents known that are installed on a node: those of additional packages, and users' scripts."""
+    token = _node.set((stage, node))
     try:
         yield
     finally:
-        _added.reset(token)
+        _node.reset(token)
+
+
+def _get_machine() -> Machine | None:
+    current = _node.get()
+    return current[0].machines[current[1]] if current is not None else None
 
 
 def _list_simulated_agents() -> dict[str, ResourceAgent]:
     """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
+    machine = _get_machine()
     agents = {
         name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
     }
-    return {name: agent for name, agent in agents.items() if agent.has_metadata or _added.get()(name)}
+    return {
+        name: agent
+        for name, agent in agents.items()
+        if agent.has_metadata or (machine is not None and machine.find_file(get_agent_path(*name.split(":")) or ""))
+    }
 
 
 def find_providers(type_: str) -> list[str]:
     """Return the providers that have an OCF agent of this type, sorted."""
-    names = (
-        name
-        for name in (*_load_table(), *_list_simulated_agents())
-        if name.startswith("ocf:") and name.endswith(f":{type_}")
-    )
+    names = (name for name in list_agent_names() if name.startswith("ocf:") and name.endswith(f":{type_}"))
     return sorted(name.split(":")[1] for name in names)
 
 
 def list_agent_names() -> list[str]:
     """Return the full names of all known agents, sorted."""
-    return sorted([*_load_table(), *_list_simulated_agents()])
+    machine = _get_machine()
+    scripts = list_agent_scripts(machine.files) if machine is not None else ()
+    return sorted({*_load_table(), *_list_simulated_agents(), *scripts})
+
+
+def query_script_metadata(name: str) -> str | None:
+    """Return the output of a script's ``meta-data`` action: "" if it fails, None if the agent is not a script.
+
+    Raises Unsupported if the script uses something that is not simulated.
+    """
+    machine, (standard, *names) = _get_machine(), name.split(":")
+    if machine is None or standard != "ocf" or len(names) != 2 or not read_agent_script(machine.files, *names):
+        return None
+    run = run_metadata_action(machine, *names)
+    if run.refusal:
+        raise Unsupported(f"{run.refusal.removeprefix('hasim does not model ')} (in the agent {name})")
+    return "" if run.status else run.stdout
 
 
 def get_agent(name: str) -> AgentMetadata | None:
-    """Return the agent with this full name; None if it is not installed.
+    """Return the agent with this full name; None if it is not installed or its metadata is invalid.
 
     Services of systemd (classes systemd and service) have no parameters and all the same recommended values.
     """
+    text = query_script_metadata(name)
+    return get_packaged_agent(name) if text is None else _make_script_metadata(name, text)
+
+
+def get_packaged_agent(name: str) -> AgentMetadata | None:
+    """Return the metadata that hasim has for an agent, ignoring scripts on the node."""
     simulated = _list_simulated_agents().get(name)
     return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
+
+
+def _make_script_metadata(name: str, text: str) -> AgentMetadata | None:
+    root = parse_metadata(text)
+    if root is None:
+        return None
+    parameters = [
+        AgentParameter(entry.get("name") or "", entry.get("required") == "1", entry.get("unique") == "1")
+        for entry in list_entries(root, "parameter")
+    ]
+    actions = (
+        AgentAction(entry.get("name") or "", {key: value for key, value in entry.attributes.items() if key != "name"})
+        for entry in list_entries(root, "action")
+        if entry.get("name") not in ("meta-data", "validate-all")
+    )
+    return AgentMetadata(name, {parameter.name: parameter for parameter in parameters}, tuple(actions))
 
 
 def _make_simulated_metadata(name: str, simulated: ResourceAgent) -> AgentMetadata:

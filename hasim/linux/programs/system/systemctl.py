@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from hasim.linux import power
 from hasim.linux.filesystem import FileType
@@ -62,7 +63,7 @@ def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
     """Run start, stop, restart or try-restart: queue jobs for all units, then wait for them."""
     status, waited = 0, []
     for name in names:
-        if verb == "try-restart" and not context.machine.is_active(name):
+        if verb == "try-restart" and not context.run_once(partial(context.machine.is_active, name)):
             continue
         if _refuses_manual_request(context, verb, name):
             status = _NO_PERMISSION
@@ -71,7 +72,7 @@ def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
         if systemd.has_changed_on_disk(context.machine, name):
             context.err(_format_reload_hint(context, name))
         try:
-            _ACTIONS[verb](context.stage, context.node, name)
+            context.run_once(partial(_ACTIONS[verb], context.stage, context.node, name))
             waited.append(name)
         except systemd.UnknownUnitError:
             status = 5
@@ -82,7 +83,7 @@ def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
                 f"Failed to {verb} {name}: Unit {'' if context.dialect.has_systemd_219 else name + ' '}is masked.\n"
             )
     if "no-block" not in parsed:
-        systemd.finish_jobs(context.stage, context.node, waited)
+        context.wait_for_jobs(waited)
         context.check_power()
     if verb != "stop":
         status = max([status, *(_report(context, name) for name in waited)])

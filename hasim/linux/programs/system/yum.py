@@ -250,7 +250,7 @@ def _stop_units(context: MachineContext, package: RpmPackage) -> None:
         name = path.rpartition("/")[2]
         if path.startswith("/usr/lib/systemd/system/") and context.machine.is_active(name):
             systemd.stop(context.stage, context.node, name)
-            systemd.finish_jobs(context.stage, context.node, [name])
+            context.wait_for_jobs([name])
 
 
 # Queries
