@@ -114,9 +114,10 @@ def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
 
 
 def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
-    """Convert a view to JSON data, omitting the roles of resources with a pending operation."""
+    """Convert a view to JSON data, omitting inactive resources and the roles of those with a pending operation."""
     names = ("dc", "quorate", "nodes", "resources", "failcounts", "attributes")
-    return {name: getattr(view, name) for name in names} | {"resources": view.settled}
+    active = {resource: roles for resource, roles in view.settled.items() if roles}
+    return {name: getattr(view, name) for name in names} | {"resources": active}
 
 
 def run_step(world: World, session_input: SessionInput, watch: Callable[[MutableCluster], bool] | None = None) -> Step:

@@ -273,7 +273,7 @@ def test_what_is_on_its_way_has_no_role_in_the_answer_of_a_played_session() -> N
     session.settle()
     session.run("node1", "crm resource stop slow")
     session.wait(1)
-    assert session.history[-1].to_json()["resources"] == {"slow": {}}
+    assert session.history[-1].to_json()["resources"] == {}
     assert "Stopping node1" in session.run("node1", "crm_mon -1").stdout
 
 
