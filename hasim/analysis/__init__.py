@@ -8,8 +8,10 @@ from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance
 from hasim.analysis.outage_search import OutageFinding, OutageSearch
 from hasim.analysis.trace_search import FaultTrace
+from hasim.analysis.verdict import CheckResult, Verdict
 
 __all__ = [
+    "CheckResult",
     "Disturbance",
     "FailoverRow",
     "FaultTrace",
@@ -17,4 +19,5 @@ __all__ = [
     "OutageSearch",
     "ServiceOutcome",
     "ServiceVerdict",
+    "Verdict",
 ]

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import product
 from typing import Final
 
-from hasim.analysis.diagnosis import run_commands
+from hasim.analysis.diagnosis import build_monitor_command, run_commands
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
@@ -28,6 +29,8 @@ from hasim.session.sandbox import Sandbox
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """Outweighs typical location preferences."""
+SLOW_MONITOR_MS: Final = 300_000
+"""A monitor interval from which the time to detect a failure is reported."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +54,7 @@ class AvoidableInterruption:
         events = translate("check.then", lang).join(event.describe(lang) for event in self.trace.events)
         events = events or translate("check.bite.at-rest", lang)
         last = self.trace.outcomes[-1]
+        values |= {"resource": self.trace.events[-1].other if self.trace.events else ""}
         values |= {"last": last.service, "there": format_list(list(last.nodes), lang)}
         return translate(f"check.bite.{self.kind}", lang, events=events, **values)
 
@@ -61,10 +65,11 @@ class AvoidableInterruption:
 
 
 def find_advisories(state_space: StateSpace, node: str) -> list[AvoidableInterruption]:
-    """Check failback to `node` or, if it is "", clones and addresses. A task for `InjectionRunner.map`."""
+    """Check failback to `node` or, if it is "", monitors, clones and addresses. A task for `InjectionRunner.map`."""
     if node:
         return list(_find_failbacks(state_space.start, node, state_space.services))
     return [
+        *_find_slow_monitors(state_space.start, state_space.services),
         *_find_clone_restarts(state_space.start, state_space.services),
         *_find_misplaced_addresses(state_space.start, state_space.services),
     ]
@@ -112,6 +117,28 @@ def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
         for outcome in result.outcomes
         if outcome.verdict is ServiceVerdict.MOVES and outcome.downtime
     }
+
+
+def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
+    """Find services that stay down until a rare monitor runs, but would recover sooner with a frequent one."""
+    for index, service in enumerate(services):
+        for part, node in product(service.parts, start.nodes):
+            executor = start.stacks[node].executor
+            requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
+            interval = min(
+                (item.interval for item in requests if item.resource.partition(":")[0] == part.id), default=0
+            )
+            event = Disturbance("fails", node, part.id)
+            slow = inject_disturbance(start, event, services) if interval >= SLOW_MONITOR_MS else None
+            if slow is None or slow.outages or not (outcome := slow.outcomes[index]).downtime:
+                continue
+            command = build_monitor_command(start, part.id, promoted=part.is_promoted(start.machines[node]))
+            fixed = run_commands(start, [("", command)])
+            fast = inject_disturbance(fixed, event, services) if fixed is not None else None
+            if fast is not None and (fast.outcomes[index].downtime or 0) < interval / 1000:
+                trace = FaultTrace((event,), (outcome,), (slow.inputs,))
+                yield AvoidableInterruption("slow-monitor", service.name, (node,), interval / 1000, command, trace)
+                break
 
 
 def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:

@@ -6,13 +6,14 @@ import re
 from collections.abc import Callable, Mapping
 from concurrent.futures import Executor
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Final
 
 from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
 from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
 from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
+from hasim.analysis.verdict import CheckResult
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig, ImportMode
 
@@ -31,15 +32,16 @@ class CheckOptions:
     format: str = "text"
     baseline: str = ""
     save: str = ""
+    verbose: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class CheckOutput:
-    """The text to print, the files to save by path, and the keys that fail the check."""
+    """The text to print, the files to save by path, and the verdict."""
 
     text: str
-    files: Mapping[str, str] = field(default_factory=dict)
-    failures: tuple[str, ...] = ()
+    files: Mapping[str, str]
+    result: CheckResult
 
 
 def run_check(
@@ -56,9 +58,9 @@ def run_check(
     until they have elapsed, `status` receives progress text, and `baseline` has the accepted keys.
     """
     report = (
-        _search_outages(config, options, limit, status, executor)
+        _search_outages(config, options, baseline, limit, status, executor)
         if config.mode is ImportMode.LIVE
-        else build_static_report(config)
+        else build_static_report(config, options.lang, baseline)
     )
     files = {}
     if options.save:
@@ -69,25 +71,30 @@ def run_check(
             findings.append(replace(explained, file=name))
         report = replace(report, findings=tuple(findings))
     lang = options.lang
-    report = replace(report, warnings=tuple(config.list_warnings(lang)))
+    assumptions = tuple(config.list_assumptions(lang, verbose=options.verbose))
+    report = replace(report, warnings=tuple(config.list_warnings(lang)), assumptions=assumptions)
     formatters = {
-        "text": lambda: format_text(report, lang, report.list_failures(baseline) if baseline is not None else ()),
+        "text": lambda: format_text(report, lang, verbose=options.verbose, has_baseline=baseline is not None),
         "json": lambda: format_json(report, lang),
-        "junit": lambda: format_junit(report, lang, baseline),
+        "junit": lambda: format_junit(report, lang),
     }
-    return CheckOutput(formatters[options.format](), files, report.list_failures(baseline))
+    return CheckOutput(formatters[options.format](), files, report.result)
 
 
 def _search_outages(
     config: ImportedConfig,
     options: CheckOptions,
+    baseline: frozenset[str] | None,
     limit: Callable[[float], Callable[[], bool]],
     status: Callable[[str], None],
     executor: Executor | None,
 ) -> OutageReport:
     lang = options.lang
-    status(translate("check.doing.start", lang))
-    search = OutageSearch(config.create_session(lang), executor)
+    try:
+        status(translate("check.doing.start", lang))
+        search = OutageSearch(config.create_session(lang), executor)
+    except KeyboardInterrupt:
+        return OutageReport(config.nodes, (), (), (), CheckResult(gaps=(translate("check.gap.start", lang),)))
     trace_search = search.trace_search
 
     def report_progress() -> None:
@@ -100,7 +107,7 @@ def _search_outages(
     with suppress(KeyboardInterrupt):
         for _ in search.run(limit(options.seconds), MAX_DEPTH if options.seconds else 1):
             report_progress()
-    return build_report(search, lang, limit(max(DIAGNOSIS_SECONDS, options.seconds)), status)
+    return build_report(search, lang, limit(max(DIAGNOSIS_SECONDS, options.seconds)), status, baseline)
 
 
 def slugify_key(key: str) -> str:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
-from itertools import permutations
+from itertools import chain, count, permutations
 from typing import Final
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
@@ -24,6 +25,7 @@ from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, read_s
 from hasim.pacemaker.corosync.conf import PATH
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH
 from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.records import FenceSuccessRecord
 from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
@@ -83,9 +85,23 @@ def add_quorum_device(world: World) -> World | None:
     return sandbox.world if succeeded else None
 
 
+def build_monitor_command(world: World, resource: str, *, promoted: bool) -> str:
+    """Return a command that adds a frequent monitor. Pacemaker needs a distinct interval for each role."""
+    cib = get_current_cib(world)
+    primitives = [element for element in list_primitives(cib) if element.id == resource] if cib is not None else []
+    used = {parse_duration(op.get("interval")) for element in primitives for op in element.walk() if op.tag == "op"}
+    seconds = next(seconds for seconds in count(10) if seconds * 1000 not in used)
+    role = "Master" if world.dialect.has_master_role_names else "Promoted"
+    return quote_command(
+        "crm", "configure", "monitor", f"{resource}:{role}" if promoted else resource, f"{seconds}s:20s"
+    )
+
+
 WorldSequence = tuple[World, ...]
 MAX_REMEDIES: Final = 3
 """Maximum number of remedies to try per finding."""
+NO_FENCING: Final = "no-fencing"
+"""The fact behind every service that is active twice in a cluster without fencing."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,10 +128,13 @@ def diagnose_inactive(world: World, names: Sequence[str], lang: str) -> Diagnosi
         explanation = None
     if explanation is None:
         return Diagnosis()
+    if not explanation.is_problem:
+        return Diagnosis(_explain_unnoticed(explanation, world, lang))
     wanted = {names[0], *(service.name for service in find_services(world))}
     for description, lines in _iter_remedies(explanation, lang):
         repaired = run_commands(world, lines)
-        if repaired is not None and wanted <= {service.name for service in find_services(repaired)}:
+        services = find_services(repaired) if repaired is not None else ()
+        if wanted <= {name for service in services for name in (service.name, *(part.id for part in service.parts))}:
             return Diagnosis(explanation.cause, description)
     return Diagnosis(explanation.cause)
 
@@ -139,42 +158,83 @@ class TraceDiagnoser:
     @property
     def cause(self) -> str:
         """The cause of the first outage in the trace."""
-        outcome = self._trace.outcomes[0]
+        outcome, world, lang = self._trace.outcomes[0], self._worlds[-1], self._lang
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-            return _explain_multiple_active(outcome, self._worlds[-1], self._lang)
-        if outcome.verdict is ServiceVerdict.DOWN and self._unmonitored_resource:
-            return translate("check.why.unwatched", self._lang, resource=self._unmonitored_resource)
-        return self._explanation.cause if self._explanation is not None else translate("check.why.nobody", self._lang)
+            return _explain_multiple_active(outcome, world, lang)
+        if self._fenced_repeatedly:
+            return translate("check.why.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))
+        if self._unmonitored_resource:
+            key = "check.why.unwatched.promoted" if self._was_promoted else "check.why.unwatched"
+            return translate(key, lang, resource=self._unmonitored_resource)
+        if self._explanation is None:
+            return translate("check.why.nobody", lang)
+        if self._explanation.is_problem:
+            return self._explanation.cause
+        if outcome.verdict is ServiceVerdict.FLAPPING:
+            return translate("check.why.restart-loop", lang, resource=outcome.service)
+        return _explain_unnoticed(self._explanation, world, lang)
 
     @property
     def facts(self) -> tuple[str, ...]:
-        """The contributing causes other than the last event itself."""
-        last = self._trace.events[-1]
-        causes = self._explanation.causes if self._explanation is not None and not self._unmonitored_resource else ()
+        """Keys of the root causes: those other than the last event itself, or else the kinds of all causes."""
+        outcome, last = self._trace.outcomes[0], self._trace.events[-1]
+        if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+            return ("multiple-active",) if has_fencing(self._worlds[-2]) else (NO_FENCING,)
+        if self._fenced_repeatedly:
+            return ("fence-loop",)
+        if self._unmonitored_resource:
+            return (f"unmonitored {self._unmonitored_resource}",)
+        if self._explanation is None or not self._explanation.is_problem:
+            return (self.cause,)
+        causes = self._explanation.causes
         relevant = (cause for cause in causes if not cause.nodes or not last.names.issuperset(cause.nodes))
-        return tuple(cause.describe(self._lang) for cause in relevant)
+        kinds = " ".join([self._explanation.situation, *sorted({cause.key for cause in causes})])
+        return tuple(cause.describe(self._lang) for cause in relevant) or (kinds,)
 
     @cached_property
     def _explanation(self) -> Explanation | None:
-        """The explanation of why the service is not running; None if no node can give one."""
+        """The explanation of the lost service, or of its first member with a problem; None if no node can give one."""
         world, outcome = self._worlds[-1], self._trace.outcomes[0]
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             return None
+        parts = [part.id for service in self._services if service.name == outcome.service for part in service.parts]
         try:
-            return _explain_resource(world, outcome.service, self._lang)
+            whole = _explain_resource(world, outcome.service, self._lang)
+            members = (_explain_resource(world, name, self._lang) for name in parts)
+            return next((item for item in chain([whole], members) if item.is_problem), whole)
         except KeyError:
             return None
 
     @cached_property
+    def _fenced_repeatedly(self) -> list[str]:
+        """The nodes that a flapping cluster keeps fencing."""
+        if self._trace.outcomes[0].verdict is not ServiceVerdict.FLAPPING:
+            return []
+        counts = Counter(record.node for record in self._worlds[-1].records if isinstance(record, FenceSuccessRecord))
+        return sorted(counts) if counts.total() > len(counts) else []
+
+    @cached_property
     def _unmonitored_resource(self) -> str:
-        """The resource that fails in the last event if it has no monitor, else ""."""
-        event, cib = self._trace.events[-1], get_current_cib(self._worlds[-1])
-        if event.kind != "fails" or cib is None:
+        """The resource that fails in the last event if no monitor was running for it on that node, else ""."""
+        event = self._trace.events[-1]
+        if event.kind != "fails" or self._trace.outcomes[0].verdict is not ServiceVerdict.DOWN:
             return ""
-        primitive = next((element for element in list_primitives(cib) if element.id == event.other), None)
-        operations = [op for op in primitive.walk() if op.tag == "op"] if primitive is not None else []
-        monitored = any(op.get("name") == "monitor" and parse_duration(op.get("interval")) for op in operations)
-        return "" if monitored else event.other
+        if self._explanation is not None and self._explanation.situation.startswith("unmanaged"):
+            return ""  # Maintenance mode cancels the monitors.
+        executor = self._worlds[-2].stacks[event.node].executor
+        monitored = (
+            {monitor.request.resource.partition(":")[0] for monitor in executor.recurring.values()}
+            if executor
+            else {event.other}
+        )
+        return "" if event.other in monitored else event.other
+
+    @property
+    def _was_promoted(self) -> bool:
+        """Whether the resource that fails in the last event was promoted on that node."""
+        event = self._trace.events[-1]
+        parts = (part for service in self._services for part in service.parts if part.id == event.other)
+        return any(part.is_promoted(self._worlds[-2].machines[event.node]) for part in parts)
 
     @property
     def prevention(self) -> str:
@@ -208,7 +268,7 @@ class TraceDiagnoser:
         if self._trace.events[-1].kind == "broken" and has_fencing(self._worlds[-2]):
             yield translate("check.prevent.outside", self._lang), add_fencing
         if self._unmonitored_resource:
-            line = quote_command("crm", "configure", "monitor", self._unmonitored_resource, "10s:20s")
+            line = build_monitor_command(self._worlds[-2], self._unmonitored_resource, promoted=self._was_promoted)
             description = translate(
                 "check.prevent.monitor", self._lang, resource=self._unmonitored_resource, command=line
             )
@@ -233,6 +293,16 @@ def _explain_resource(world: World, name: str, lang: str) -> Explanation:
     return explain_resource(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
 
 
+def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
+    """Explain an outage that the cluster does not regard as a problem; its own explanation is a placement score."""
+    resource = explanation.subject
+    if not explanation.situation.startswith("here"):
+        return translate("check.why.pending", lang, resource=resource)
+    unplugged = [node for node in explanation.nodes if node in world.network.unplugged]
+    key = "check.why.unreachable" if unplugged else "check.why.unnoticed"
+    return translate(key, lang, resource=resource, nodes=format_list(unplugged or list(explanation.nodes), lang))
+
+
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:
     """Explain a service that is active twice, distinguishing split brain with and without fencing."""
     statuses = read_statuses(world)
@@ -243,6 +313,6 @@ def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -
         if node in statuses and statuses[node].nodes.get(peer) not in ("online", "standby", "maintenance")
     ]
     if not isolated:
-        return translate("check.why.twice", lang, nodes=names)
+        return translate("check.why.twice" if has_fencing(world) else "check.why.twice.unfenced", lang, nodes=names)
     key = "check.why.unfenced" if not has_fencing(world) else "check.why.blind"
     return translate(key, lang, nodes=names, blind=format_list(list(dict.fromkeys(isolated)), lang))

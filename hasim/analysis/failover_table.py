@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
-from typing import Final
+from collections.abc import Hashable, Iterable, Mapping
+from dataclasses import dataclass
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance, find_sites
@@ -13,9 +12,6 @@ from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecas
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.service_availability import WATCHERS
 from hasim.session.scenarios.header_validation import list_remote_nodes
-
-MAX_GROUPS: Final = 30
-"""Above this number of row groups, similar groups are merged."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,18 +37,18 @@ class FailoverRow:
 
 @dataclass(frozen=True, slots=True)
 class FailoverRowGroup:
-    """Rows with the same kind of fault, location and outcome, representing `similar_count` further faults elsewhere."""
+    """Rows with the same kind of fault, location and outcome. Their downtimes may differ."""
 
     rows: tuple[FailoverRow, ...]
-    similar_count: int = 0
 
     @property
-    def outcomes(self) -> tuple[ServiceOutcome, ...]:
-        """For each service, the outcome with the longest downtime."""
-        return tuple(
-            max(column, key=lambda outcome: outcome.downtime or 0)
-            for column in zip(*(row.outcomes for row in self.rows), strict=True)
-        )
+    def has_outage(self) -> bool:
+        """Whether a service needs an administrator."""
+        return any(outcome.verdict.is_outage for outcome in self.rows[0].outcomes)
+
+    def list_outcomes(self, service: str) -> list[ServiceOutcome]:
+        """Return the outcome of each row for one service."""
+        return [outcome for row in self.rows for outcome in row.outcomes if outcome.service == service]
 
 
 def group_rows(rows: Iterable[FailoverRow]) -> list[FailoverRowGroup]:
@@ -80,35 +76,6 @@ def similarity_key(event: Disturbance, outcomes: Iterable[ServiceOutcome]) -> Ha
         if outcome.verdict.is_outage
     )
     return event.kind, event.kind != "cut" and event.other, event.times, frozenset(outages)
-
-
-def condense_groups(groups: Sequence[FailoverRowGroup]) -> Sequence[FailoverRowGroup]:
-    """Merge similar groups if there are too many. Failovers are never merged."""
-    if len(groups) <= MAX_GROUPS:
-        return groups
-    similar: dict[Hashable, list[FailoverRowGroup]] = {}
-    for group in groups:
-        similar.setdefault(_group_similarity_key(group), []).append(group)
-    return [_pick_representative(members) for members in similar.values()]
-
-
-def _group_similarity_key(group: FailoverRowGroup) -> Hashable:
-    event, outcomes = group.rows[0].event, group.rows[0].outcomes
-    if any(outcome.verdict.is_outage for outcome in outcomes):
-        return similarity_key(event, outcomes)
-    if any(outcome.verdict is ServiceVerdict.MOVES for outcome in outcomes):
-        return event
-    processes = frozenset(row.event.other for row in group.rows if event.kind == "killed")
-    return event.kind, event.times, processes, group.rows[0].is_harmless
-
-
-def _pick_representative(groups: Sequence[FailoverRowGroup]) -> FailoverRowGroup:
-    """Pick the first group if it has an outage, else the one with the longest downtime."""
-    lost = any(outcome.verdict.is_outage for outcome in groups[0].outcomes)
-    chosen = (
-        groups[0] if lost else max(groups, key=lambda group: max(outcome.downtime or 0 for outcome in group.outcomes))
-    )
-    return replace(chosen, similar_count=sum(len(group.rows) for group in groups) - len(chosen.rows))
 
 
 def build_static_table(config: ImportedConfig) -> tuple[FailoverRow, ...]:

@@ -15,6 +15,7 @@ from hasim.pacemaker import events
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.records import FenceRequestRecord, FenceSuccessRecord, MembershipRecord, TransitionRecord
 from hasim.pacemaker.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
+from hasim.pacemaker.settle import is_busy
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
@@ -63,6 +64,9 @@ MAX_SELF_RECOVERY_MS: Final = 3_600_000
 MAX_RECHECKS: Final = 3
 """Maximum number of recheck timers to wait for during that time."""
 ACTIVITY_KINDS: Final = (TransitionRecord, FenceSuccessRecord, FenceRequestRecord, MembershipRecord)
+
+MONITORED_KINDS: Final = frozenset({"fails", "host-down", "unreachable"})
+"""The faults that only a recurring monitor detects."""
 
 
 class ServiceVerdict(StrEnum):
@@ -191,10 +195,11 @@ def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) 
             break
         if not sandbox.apply(*inputs):
             return None
-        livelock = LivelockDetector()
-        settled = sandbox.settle(partial(_observe, meter, livelock))
-        since = livelock.start_ms if livelock.start_ms is not None else sandbox.world.time - IDLE_THRESHOLD_MS
-        flapping_since = since if not settled and _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
+        injected = sandbox.world.time
+        flapping_since = _settle(sandbox, meter)
+        if event.kind in MONITORED_KINDS and (due := _find_last_pending_monitor(sandbox.world, injected)):
+            sandbox.apply({"wait": (due - sandbox.world.time) / 1000})
+            flapping_since = _settle(sandbox, meter)
     if not sandbox.steps:
         return None
     outcomes = tuple(_assess_outcomes(services, meter, sandbox.world, flapping_since))
@@ -202,6 +207,30 @@ def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) 
     if any(outcome.verdict is ServiceVerdict.DOWN for outcome in outcomes):
         return _await_self_recovery(result, sandbox, meter, services)
     return result
+
+
+def _settle(sandbox: Sandbox, meter: DowntimeMeter) -> int | None:
+    """Let the cluster settle. Return the start (ms) of an endless recovery, or None."""
+    livelock = LivelockDetector()
+    if sandbox.settle(partial(_observe, meter, livelock)):
+        return None
+    since = livelock.start_ms
+    if since is None:
+        if not is_busy(MutableCluster(sandbox.world)):  # The time limit expired before a slow monitor was due.
+            return None
+        since = sandbox.world.time - IDLE_THRESHOLD_MS
+    return since if _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
+
+
+def _find_last_pending_monitor(world: World, since: int) -> int:
+    """Return the time (ms) by which every resource monitor will have run after `since`; 0 if all already have."""
+    pending = {
+        monitor.event
+        for stack in world.stacks.values()
+        for monitor in (stack.executor.recurring.values() if stack.executor is not None else ())
+        if monitor.ran < since and monitor.request.agent_class != "stonith"
+    }
+    return max((timer.time for timer in world.agenda if timer.number in pending), default=0)
 
 
 def _await_self_recovery(

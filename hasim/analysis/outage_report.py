@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
-from hasim.analysis.diagnosis import Diagnosis, diagnose_inactive
+from hasim.analysis.diagnosis import NO_FENCING, Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
-from hasim.analysis.fault_injection import ServiceVerdict
-from hasim.analysis.outage_search import OutageFinding, OutageSearch
+from hasim.analysis.outage_search import OutageFinding, OutageSearch, compute_severity_key, format_inactive_key
+from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
@@ -48,56 +48,30 @@ class OutageReport:
     services: tuple[str, ...]
     inactive: tuple[str, ...]
     table: tuple[FailoverRow, ...]
+    result: CheckResult
+    keys: tuple[str, ...] = ()
+    """All keys that a baseline can accept."""
     findings: tuple[ExplainedFinding, ...] = ()
-    fault_count: int = 0
     injection_count: int = 0
     depth: int = 1
     unexpanded: int = 0
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
     """Warnings from importing the configuration."""
+    assumptions: tuple[str, ...] = ()
     advisories: tuple[AvoidableInterruption, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)
     """The cause and remedy for the first inactive service."""
     unexplained: int = 0
     """The number of diagnoses and advisory checks skipped for lack of time."""
 
-    @property
-    def single_fault_keys(self) -> tuple[str, ...]:
-        """The baseline keys of services that never start and of outages caused by one fault."""
-        single = [explained.finding.key for explained in self.findings if explained.finding.is_single_fault]
-        at_startup = [f"begins {name}={ServiceVerdict.DOWN}" for name in self.inactive]
-        return (*at_startup, *(single if self.unexpanded >= 0 else filter(None, map(_build_row_key, self.table))))
-
-    def list_keys(self) -> tuple[str, ...]:
-        """List all keys that a baseline can accept."""
-        return tuple(dict.fromkeys([*self.single_fault_keys, *(explained.finding.key for explained in self.findings)]))
-
-    def list_failures(self, accepted: Collection[str] | None) -> tuple[str, ...]:
-        """List the keys that fail the check: those missing from the baseline or, without one, `single_fault_keys`."""
-        return (
-            self.single_fault_keys
-            if accepted is None
-            else tuple(key for key in self.list_keys() if key not in accepted)
-        )
-
     def describe_limits(self, lang: str) -> list[str]:
         """Describe what the search did not cover."""
         if self.unexpanded < 0:
             return [translate("check.left.static", lang)]
         limits = []
-        if len(self.table) < self.fault_count:
-            limits.append(translate("check.left.faults", lang, count=self.fault_count - len(self.table)))
-        elif self.unexpanded:
-            limits.append(
-                translate(
-                    "check.left.series",
-                    lang,
-                    count=self.injection_count,
-                    length=self.depth,
-                    left=translate("check.situations", lang, count=self.unexpanded),
-                )
-            )
+        if self.unexpanded:
+            limits.append(translate("check.left.series", lang, count=self.injection_count, length=self.depth))
         if self.unexplained:
             limits.append(translate("check.left.causes", lang, count=self.unexplained))
         return [*limits, translate("check.left.always", lang, count=self.max_depth)]
@@ -122,16 +96,23 @@ def _group_similar(findings: Sequence[OutageFinding]) -> Mapping[int, int]:
     )
 
 
+def _compute_rank(finding: OutageFinding) -> tuple[object, ...]:
+    """Order single faults before sequences, and each by severity."""
+    return not finding.is_single_fault, *compute_severity_key(finding)
+
+
 def _group_by_cause(findings: Sequence[OutageFinding], diagnoses: Mapping[int, Diagnosis]) -> Mapping[int, int]:
     """Map the index of each finding to that of an earlier one with the same cause and lost services."""
     firsts: dict[Hashable, int] = {}
     leaders: dict[int, int] = {}
     losses: dict[int, set[Hashable]] = {}
-    for index in sorted(diagnoses, key=lambda position: (len(findings[position].trace.events), position)):
+    for index in sorted(diagnoses, key=lambda position: _compute_rank(findings[position])):
         lost: set[Hashable] = {
             (outcome.service, outcome.verdict, outcome.conflict) for outcome in findings[index].trace.outcomes
         }
         keys = diagnoses[index].facts
+        if NO_FENCING in keys:  # This cause is the same for every service.
+            lost = {item.service for item in findings[index].trace.outcomes if item.conflict is None}
         first = next((firsts[key] for key in keys if key in firsts and lost <= losses[firsts[key]]), index)
         losses[index] = lost
         if first != index:
@@ -154,7 +135,11 @@ def _select_for_diagnosis(findings: Sequence[OutageFinding], grouped: Collection
 
 
 def build_report(
-    search: OutageSearch, lang: str, should_continue: Callable[[], bool], status: Callable[[str], None]
+    search: OutageSearch,
+    lang: str,
+    should_continue: Callable[[], bool],
+    status: Callable[[str], None],
+    baseline: frozenset[str] | None = None,
 ) -> OutageReport:
     """Diagnose the findings so far and collect advisories.
 
@@ -191,7 +176,7 @@ def build_report(
     same_cause = _group_by_cause(findings, diagnoses)
     leaders = {**same_cause, **{index: same_cause.get(first, first) for index, first in leaders.items()}}
     for index in sorted(
-        range(len(findings)), key=lambda position: (position in leaders, not findings[position].is_single_fault)
+        range(len(findings)), key=lambda position: (position in leaders, _compute_rank(findings[position]))
     ):
         leader_key = findings[leaders[index]].key if index in leaders else ""
         diagnosis = diagnoses.get(index, Diagnosis())
@@ -204,28 +189,35 @@ def build_report(
                 grouped_under=leader_key,
             )
         )
-    trace_search = search.trace_search
+    trace_search, inactive = search.trace_search, (*search.inactive, *search.inactive_members)
     return OutageReport(
         nodes=search.nodes,
         services=tuple(service.name for service in search.services),
-        inactive=search.inactive,
+        inactive=inactive,
         table=search.failover_table,
+        result=search.assess(lang, baseline),
+        keys=search.assess(lang, baseline=()).failures,
         findings=tuple(explained_findings),
-        fault_count=search.fault_count,
         injection_count=trace_search.injection_count,
         depth=trace_search.depth,
         unexpanded=trace_search.unexpanded,
         max_depth=search.max_depth,
         advisories=tuple(advisories.values()),
-        inactive_diagnosis=diagnose_inactive(search.initial_world, search.inactive, lang),
+        inactive_diagnosis=diagnose_inactive(search.initial_world, inactive, lang),
         unexplained=count - done,
     )
 
 
-def build_static_report(config: ImportedConfig) -> OutageReport:
-    """Build the report for a configuration that only the scheduler can evaluate."""
+def build_static_report(config: ImportedConfig, lang: str, baseline: frozenset[str] | None) -> OutageReport:
+    """Build the report for a configuration that only the scheduler can evaluate. It can fail, but never pass."""
     table = build_static_table(config)
     names = tuple(outcome.service for outcome in table[0].outcomes) if table else ()
     accounted = {*names, *find_stopped_ids(config.cib, read_timestamp(config.cib))}
     inactive = tuple(name for name in map_service_primitives(config) if name not in accounted)
-    return OutageReport(config.nodes, names, inactive, table, fault_count=len(table), unexpanded=-1)
+    keys = (*map(format_inactive_key, inactive), *filter(None, map(_build_row_key, table)))
+    gaps = [translate("check.gap.import", lang, reason=reason) for reason in config.list_gaps(lang)]
+    gaps += [] if names else [translate("check.gap.idle", lang)]
+    result = apply_baseline(keys, (), tuple(gaps), baseline)
+    if result.verdict is Verdict.PASS:
+        result = replace(result, gaps=(translate("check.gap.static", lang),))
+    return OutageReport(config.nodes, names, inactive, table, result, keys, unexpanded=-1)

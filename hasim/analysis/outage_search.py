@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Executor
 from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import chain
 from typing import Final
 
@@ -15,15 +16,22 @@ from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
-from hasim.pacemaker.service_availability import ServicePartKind, find_unserved
-from hasim.pacemaker.world import World
+from hasim.analysis.verdict import CheckResult, apply_baseline
+from hasim.cib import Cib
+from hasim.i18n import format_list, translate
+from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
+from hasim.pacemaker.service_availability import ServicePartKind, find_missing_members, find_unserved
+from hasim.pacemaker.settle import is_busy
+from hasim.pacemaker.world import MutableCluster, World
 from hasim.session import Session
-from hasim.session.inputs import SessionInput, format_session_file
+from hasim.session.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
 
 WARMUP_SECONDS: Final = 60
 """Time for a freshly imported cluster to set its node attributes."""
 MAX_DEPTH: Final = 4
 """Default maximum number of events in a sequence."""
+MAX_NAMED_FAULTS: Final = 3
+"""Faults that are named in one sentence."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,8 +86,10 @@ class OutageSearch:
         The top-level resources that serve clients.
     inactive : tuple of str
         Services that are configured but not running, and therefore not analyzed.
+    inactive_members : tuple of str
+        Group members that are not running although the rest of their service is.
     fault_count : int
-        The number of single faults; 0 until `run` starts.
+        The number of single faults.
 
     Examples
     --------
@@ -88,6 +98,8 @@ class OutageSearch:
     >>> _ = list(search.run(lambda: False, max_depth=1))
     >>> search.list_findings()[0].key
     'cut:node1:node2 web=twice'
+    >>> search.assess().verdict
+    <Verdict.FAIL: 'fail'>
     """
 
     def __init__(self, session: Session, executor: Executor | None = None) -> None:
@@ -100,7 +112,11 @@ class OutageSearch:
         self.inactive = find_unserved(session.world)
         self.trace_search = TraceSearch(self._runner)
         self.max_depth = 1
-        self.fault_count = 0
+        self.inactive_members = find_missing_members(session.world, self.services)
+        self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
+        self.fault_count = len(self._faults)
+        self._failed_faults: set[Disturbance] = set()
+        self._is_busy = is_busy(MutableCluster(session.world))
         self._single_faults: dict[Disturbance, InjectionSummary] = {}
 
     @property
@@ -140,15 +156,77 @@ class OutageSearch:
         >>> summary.event.key, summary.outcomes[0].nodes
         ('power-off:node1', ('node2',))
         """
-        world = self.session.world
-        single = [*iter_major_faults(world), *iter_minor_faults(world)]
-        self.fault_count, self.max_depth = len(single), max_depth
-        for _, event, summary in self._runner.inject_all((FaultTrace(), event) for event in single):
-            if summary is not None:
+        self.max_depth = max_depth
+        for _, event, summary in self._runner.inject_all((FaultTrace(), event) for event in self._faults):
+            if summary is None:
+                self._failed_faults.add(event)
+            else:
                 self._single_faults[event] = summary
                 yield summary
         if self.services and max_depth > 1:
             yield from self.trace_search.iter_steps(max_depth, should_continue)
+
+    def assess(self, lang: str = "en", baseline: Iterable[str] | None = None) -> CheckResult:
+        """Return the verdict for the results so far.
+
+        The check fails if a service does not start or a single fault causes an outage. It is inconclusive until every
+        single fault has been simulated, and also if part of the configuration was lost on import, no service runs, the
+        cluster does not settle or differs from the scheduler's forecast for an unknown reason, or a worker fails.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+        baseline : iterable of str, optional
+            Keys of accepted findings. If given, every other finding fails the check, even if it needs several events.
+
+        Returns
+        -------
+        CheckResult
+            The verdict, with the failures and the reasons for being inconclusive.
+
+        Examples
+        --------
+        >>> from hasim import Session
+        >>> OutageSearch(Session("tutorial")).assess().verdict
+        <Verdict.INCONCLUSIVE: 'inconclusive'>
+        """
+        findings = self.list_findings()
+        required = (
+            *map(format_inactive_key, (*self.inactive, *self.inactive_members)),
+            *(finding.key for finding in findings if finding.is_single_fault),
+        )
+        sequences = tuple(finding.key for finding in findings if not finding.is_single_fault)
+        gaps = (*self.list_import_gaps(lang), *self._iter_search_gaps(lang))
+        return apply_baseline(required, sequences, gaps, None if baseline is None else frozenset(baseline))
+
+    def list_import_gaps(self, lang: str = "en") -> list[str]:
+        """Describe in the language `lang` why the simulated cluster may not stand for the imported one."""
+        lost = self.session.header.get(INCOMPLETE_KEY) or []
+        gaps = [translate("check.gap.import", lang, reason=reason) for reason in lost]
+        if differences := self._unexplained_differences:
+            example = differences[0].describe(lang)
+            gaps.append(translate("check.gap.forecast", lang, count=len(differences), example=example))
+        return [*gaps, translate("check.gap.busy", lang)] if self._is_busy else gaps
+
+    @cached_property
+    def _unexplained_differences(self) -> list[ForecastDifference]:
+        header = self.session.header
+        if self.session.scenario != "own" or not header.get("cib"):
+            return []
+        comparison = ForecastComparison(Cib.parse(header["cib"]), self.session.scenario_world)
+        return [difference for difference in comparison.differences if not difference.explained]
+
+    def _iter_search_gaps(self, lang: str) -> Iterator[str]:
+        if not self.services:
+            yield translate("check.gap.idle", lang)
+        elif untried := self.fault_count - len(self._single_faults) - len(self._failed_faults):
+            yield translate("check.gap.untried", lang, count=untried)
+        if failed := sorted(self._failed_faults):
+            examples = format_list([event.describe(lang) for event in failed[:MAX_NAMED_FAULTS]], lang)
+            yield translate("check.gap.failed", lang, count=len(failed), faults=examples)
+        if self._runner.worker_error:
+            yield translate("check.gap.worker", lang, error=self._runner.worker_error)
 
     def list_findings(self) -> list[OutageFinding]:
         """Return the outages found so far.
@@ -221,6 +299,11 @@ class OutageSearch:
         return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
 
 
+def format_inactive_key(name: str) -> str:
+    """Return the baseline key of a resource that does not start."""
+    return f"begins {name}={ServiceVerdict.DOWN}"
+
+
 HARMLESS_CONFLICTS: Final = (ServicePartKind.PROGRAM,)
 """Kinds of resources that can be active twice without affecting clients."""
 
@@ -234,10 +317,10 @@ def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:
         groups[key] = (
             finding if first is None else replace(first, similar=(*first.similar, finding.trace, *finding.similar))
         )
-    return sorted(groups.values(), key=_severity_key)
+    return sorted(groups.values(), key=compute_severity_key)
 
 
-def _severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
+def compute_severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
     """Order data corruption first, then outages that clients notice, then shorter traces."""
     outcomes = finding.trace.outcomes
     corrupts = any(outcome.conflict is ServicePartKind.DATA for outcome in outcomes)

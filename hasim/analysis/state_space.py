@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections import OrderedDict, deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from concurrent.futures import BrokenExecutor, Executor, Future, wait
+from concurrent.futures import Executor, Future, wait
 from dataclasses import dataclass
 from itertools import groupby, islice
+from threading import Lock
 from typing import Final, Protocol, TypeVar
 
+import hasim
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
@@ -133,14 +135,19 @@ class StateSpace:
 
 _process_cache: dict[str, StateSpace] = {}
 """The state space of the most recent session, by session text. Forked workers inherit it."""
+_process_lock: Final = Lock()
+"""Serializes the tasks of a multithreaded worker, because the caches are not thread-safe."""
 
 
-def _run_in_worker(text: str, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> ResultT:
+def _run_in_worker(version: str, text: str, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> ResultT:
     """Run a task against the state space of the serialized session."""
-    if text not in _process_cache:
-        _process_cache.clear()
-        _process_cache[text] = StateSpace(Session.loads(text).world)
-    return function(_process_cache[text], task)
+    if version != hasim.__version__:
+        raise RuntimeError(f"the worker has hasim {hasim.__version__}, but {version} is required")
+    with _process_lock:
+        if text not in _process_cache:
+            _process_cache.clear()
+            _process_cache[text] = StateSpace(Session.loads(text).world)
+        return function(_process_cache[text], task)
 
 
 class InjectionRunner:
@@ -155,6 +162,8 @@ class InjectionRunner:
         """The number of results delivered."""
         self.on_wait: Callable[[], None] = lambda: None
         """Called once a second while waiting for a worker; may raise to abort."""
+        self.worker_error = ""
+        """The first failure of a worker. The remaining tasks then run in this process."""
         self._text = session.dumps()
         self._executor = executor
         self._results: dict[tuple[EventPath, Disturbance], InjectionSummary | None] = {}
@@ -223,24 +232,29 @@ class InjectionRunner:
                     future.cancel()
 
     def _submit(self, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> Future[ResultT] | None:
-        try:
-            return (
-                self._executor.submit(_run_in_worker, self._text, function, task)
-                if self._executor is not None
-                else None
-            )
-        except (BrokenExecutor, OSError):  # Workers cannot be started, or were killed.
-            self._executor = None
+        if self._executor is None:
             return None
+        try:
+            return self._executor.submit(_run_in_worker, hasim.__version__, self._text, function, task)
+        except OSError:  # No process can be started, which only costs time.
+            self._executor = None
+        except Exception as error:
+            self._abandon_executor(error)
+        return None
 
     def _await_result(
         self, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT, future: Future[ResultT] | None
     ) -> ResultT:
-        while future is not None and wait([future], 1).not_done:
-            self.on_wait()
-        try:
-            if future is not None:
-                return future.result()
-        except (BrokenExecutor, OSError):
-            self._executor = None
+        while future is not None and self._executor is not None:
+            if future.done():
+                try:
+                    return future.result()
+                except Exception as error:  # Each executor has its own types. An error of the task recurs below.
+                    self._abandon_executor(error)
+            elif wait([future], 1).not_done:
+                self.on_wait()
         return function(self.state_space, task)
+
+    def _abandon_executor(self, error: Exception) -> None:
+        self._executor = None
+        self.worker_error = self.worker_error or f"{type(error).__name__}: {error}"

@@ -60,9 +60,10 @@ def main(argv: list[str] | None = None) -> int:
     Returns
     -------
     int
-        The exit status: 0 on success, 3 if the input uses a feature that hasim does not simulate, 64 for invalid
-        arguments, 65 for invalid data, 66 for an unreadable file, 70 for a bug in hasim, 73 for an unwritable file,
-        78 for an invalid CIB and 141 for a closed pipe. The cluster tools return the statuses of the real programs.
+        The exit status: 0 on success, 1 for a failed check, 2 for an inconclusive one, 3 if the input uses a feature
+        that hasim does not simulate, 64 for invalid arguments, 65 for invalid data, 66 for an unreadable file, 69 for
+        an unavailable Dask cluster, 70 for a bug in hasim, 73 for an unwritable file, 78 for an invalid CIB and 141
+        for a closed pipe. The cluster tools return the same statuses as the real programs.
 
     Examples
     --------

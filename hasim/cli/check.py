@@ -8,13 +8,14 @@ from argparse import Namespace
 from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckOptions, run_check
 from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.formatters.outages_json_junit import parse_baseline
+from hasim.analysis.verdict import Verdict
 from hasim.cli import console
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.input_files import (
     CONFIG_HELP,
     load_config,
 )
-from hasim.cli.process_pool import open_process_pool
+from hasim.cli.process_pool import open_executor
 from hasim.host_files import read_text, write_text
 from hasim.importers import ConfigImportError
 
@@ -22,8 +23,14 @@ EXAMPLES = (
     "hasim check cib.xml",
     "hasim check cib.xml --format json > accepted.json",
     "hasim check cib.xml --baseline accepted.json",
+    "hasim check cib.xml --seconds 600 --dask-scheduler tcp://scheduler:8786",
     "hasim check old.xml new.xml",
 )
+EXIT_STATUSES = {
+    Verdict.PASS: console.ExitStatus.OK,
+    Verdict.FAIL: console.ExitStatus.CHECK_FAILED,
+    Verdict.INCONCLUSIVE: console.ExitStatus.INCONCLUSIVE,
+}
 
 
 def add_arguments(parser: CommandParser) -> None:
@@ -41,24 +48,35 @@ def add_arguments(parser: CommandParser) -> None:
         "--baseline", metavar="FILE", default="", help="earlier JSON output whose findings are accepted"
     )
     parser.add_argument("--save", metavar="FOLDER", default="", help="write a session file for each finding")
+    parser.add_argument("-v", "--verbose", action="store_true", help="print every finding, fault and service")
+    workers = parser.add_mutually_exclusive_group()
+    workers.add_argument(
+        "--workers", metavar="N", type=make_number_type(int), help="number of processes (default: one per CPU)"
+    )
+    workers.add_argument(
+        "--dask-scheduler", metavar="ADDRESS", default="", help="run the simulations on this Dask cluster"
+    )
     parser.add_language_option()
+    parser.epilog = f"{parser.epilog}\n\nexit status: 0 pass, 1 fail, 2 inconclusive"
 
 
 def run(args: Namespace) -> console.ExitStatus:
-    """Print the findings, and fail on a single point of failure, a finding not in the baseline, or a regression."""
-    if args.new and (args.seconds is not None or args.baseline):
+    """Print the report and return the exit status of its verdict."""
+    if args.new and (args.seconds is not None or args.baseline or args.workers or args.dask_scheduler):
         raise console.CommandError(
-            "--seconds and --baseline do not apply to hasim check OLD NEW", console.ExitStatus.USAGE
+            "--seconds, --baseline, --workers and --dask-scheduler do not apply to hasim check OLD NEW",
+            console.ExitStatus.USAGE,
         )
     seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds
-    options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save)
+    options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save, args.verbose)
     with console.report_read_errors(args.baseline, ValueError):
         accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
     configs = []
     for path in [args.file] if args.new is None else [args.file, args.new]:
         with console.report_read_errors(path, ConfigImportError, ValueError):
-            configs.append(load_config(path, args.lang))
-    with console.report_read_errors(path, ConfigImportError, ValueError), open_process_pool() as executor:
+            configs.append(load_config(path, args.lang, runs=False))
+    executors = open_executor(1 if args.new else args.workers, args.dask_scheduler)
+    with console.report_read_errors(path, ConfigImportError, ValueError), executors as executor:
         if args.new:
             with console.show_progress("Comparing") as progress:
                 output = run_comparison(configs[0], configs[1], options, progress)
@@ -70,4 +88,4 @@ def run(args: Namespace) -> console.ExitStatus:
             os.makedirs(args.save, exist_ok=True)
             write_text(name, text, sources=[args.file, path, args.baseline])
     print(console.escape_control_characters(output.text), end="")
-    return console.ExitStatus.CHECK_FAILED if output.failures else console.ExitStatus.OK
+    return EXIT_STATUSES[output.result.verdict]

@@ -24,10 +24,12 @@ class ExitStatus(IntEnum):
 
     OK = 0
     CHECK_FAILED = 1
+    INCONCLUSIVE = 2
     UNSUPPORTED = 3
     USAGE = 64
     INVALID_DATA = 65
     NO_INPUT = 66
+    UNAVAILABLE = 69
     INTERNAL_ERROR = 70
     CANNOT_WRITE = 73
     INVALID_CIB = 78

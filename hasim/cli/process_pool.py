@@ -1,4 +1,4 @@
-"""A process pool for CPU-bound subcommands, with one worker per CPU."""
+"""The executors of ``hasim check``: a local process pool or a Dask cluster."""
 
 from __future__ import annotations
 
@@ -8,9 +8,15 @@ import signal
 import sys
 from collections.abc import Iterator
 from concurrent.futures import Executor, ProcessPoolExecutor
-from contextlib import contextmanager
-from multiprocessing import active_children
+from contextlib import ExitStack, contextmanager
+from multiprocessing import active_children, parent_process
+from threading import Thread
 from typing import Final
+
+from hasim.cli.console import CommandError, ExitStatus
+
+DASK_TIMEOUT: Final = 30
+"""Seconds to wait for the Dask scheduler, and then for its first worker."""
 
 
 def count_cpus() -> int:
@@ -23,24 +29,44 @@ GC_THRESHOLDS: Final = (20_000, 10, 10)
 
 
 @contextmanager
-def open_process_pool() -> Iterator[Executor | None]:
-    """Yield an executor, or None if there is one CPU or processes cannot be started."""
+def open_executor(workers: int | None = None, dask_scheduler: str = "") -> Iterator[Executor | None]:
+    """Yield an executor with one worker per CPU by default; None for one worker or if processes cannot be started."""
     previous = gc.get_threshold()
     gc.set_threshold(*GC_THRESHOLDS)
     try:
-        with _open_executor() as executor:
+        with _connect_to_dask(dask_scheduler) if dask_scheduler else _open_pool(workers or count_cpus()) as executor:
             yield executor
     finally:
         gc.set_threshold(*previous)
 
 
 @contextmanager
-def _open_executor() -> Iterator[Executor | None]:
-    if count_cpus() < 2 or sys.platform in ("emscripten", "wasi"):
+def _connect_to_dask(address: str) -> Iterator[Executor]:
+    try:
+        from distributed import Client
+    except ImportError:
+        raise CommandError(
+            "--dask-scheduler needs the package 'distributed'; install hasim with its 'dask' extra",
+            ExitStatus.UNAVAILABLE,
+        ) from None
+    with ExitStack() as stack:
+        try:
+            client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT, set_as_default=False))
+            client.wait_for_workers(1, timeout=DASK_TIMEOUT)
+        except (OSError, ValueError) as error:
+            raise CommandError(
+                f"cannot use the Dask scheduler at {address}: {error}", ExitStatus.UNAVAILABLE
+            ) from error
+        yield client.get_executor()
+
+
+@contextmanager
+def _open_pool(workers: int) -> Iterator[Executor | None]:
+    if workers < 2 or sys.platform in ("emscripten", "wasi"):
         yield None
         return
     try:
-        executor = ProcessPoolExecutor(count_cpus(), initializer=_initialize_worker)
+        executor = ProcessPoolExecutor(workers, initializer=_initialize_worker)
     except (ImportError, NotImplementedError, OSError):  # a system without semaphores
         yield None
         return
@@ -58,3 +84,11 @@ def _initialize_worker() -> None:
     """Ignore Ctrl-C in workers: after an interrupt, the parent still needs them to explain its findings."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     gc.set_threshold(*GC_THRESHOLDS)
+    Thread(target=_exit_with_parent, daemon=True).start()
+
+
+def _exit_with_parent() -> None:
+    """End this worker when its parent ends, even if the parent is killed and cannot clean up."""
+    if (parent := parent_process()) is not None:
+        parent.join()
+        os._exit(1)

@@ -15,6 +15,7 @@ from hasim.cib import Cib, CibError, Dialect, Unsupported
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
+from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.cib_xml import recompute_digests
@@ -24,6 +25,8 @@ from hasim.importers.forecast_comparison import ForecastComparison, ForecastDiff
 from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
 from hasim.importers.import_notes import (
     ImportNote,
+    format_assumptions,
+    format_gaps,
     format_warnings,
     iter_common_notes,
     iter_live_notes,
@@ -40,6 +43,7 @@ from hasim.importers.scheduler_forecast import (
 )
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
+from hasim.session.inputs import INCOMPLETE_KEY
 from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, is_host_name, list_members
 from hasim.session.scenarios.sbd import validate_sbd_variables
 from hasim.tools.crmsh.formatter.configuration import format_configuration
@@ -140,7 +144,14 @@ class ImportedConfig:
         """
         if self.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
-        return Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang, **self.stack_options)
+        session = Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang, **self.stack_options)
+        self.record_gaps(session)
+        return session
+
+    def record_gaps(self, session: Session) -> None:
+        """Store `list_gaps` in the header of a `session` of this configuration, so that it never passes a check."""
+        if gaps := self.list_gaps(session.lang):
+            session.header[INCOMPLETE_KEY] = gaps
 
     def dump_sanitized(self) -> str | None:
         """Return text that is safe to store in place of the input.
@@ -179,6 +190,40 @@ class ImportedConfig:
         """
         differences = format_differences(self.differences, lang) if runs else []
         return [*format_warnings(self.notes, lang, runs=runs), *differences]
+
+    def list_assumptions(self, lang: str = "en", *, verbose: bool = False) -> list[str]:
+        """List what a simulation assumes about the parts of the cluster that the configuration does not describe.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+        verbose : bool, default False
+            Add the consequence of each assumption.
+
+        Returns
+        -------
+        list of str
+            One entry per assumption.
+        """
+        reasons = dict.fromkeys(item.describe_reason(lang) for item in self.differences if item.explained)
+        differences = [translate("check.assumption.forecast", lang, reason=reason) for reason in reasons]
+        return [*format_assumptions(self.notes, lang, verbose=verbose), *differences]
+
+    def list_gaps(self, lang: str = "en") -> list[str]:
+        """List what was lost on import, which makes the verdict of a check inconclusive.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+
+        Returns
+        -------
+        list of str
+            One entry per kind of loss.
+        """
+        return format_gaps(self.notes, lang)
 
     def create_explainer(self, lang: str = "en", zone: tzinfo = UTC) -> CibExplainer:
         """Create an object that explains the recorded status without simulating machines.

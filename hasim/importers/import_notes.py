@@ -30,13 +30,13 @@ MAX_LISTED_IDS: Final = 6
 INCOMPLETE_KEYS: Final = (
     "failed",
     "dropped",
-    "part",
     "attribute.unknown",
     "fencing.unknown",
     "corosync.unsupported",
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
+    "part",
     "nodes.guessed",
     "nodes.status",
     "shown",
@@ -274,3 +274,25 @@ def format_warnings(notes: Iterable[ImportNote], lang: str, *, runs: bool) -> li
             translate("own.stand-ins", lang, agents=" ".join(filter(None, [", ".join(agents[:MAX_LISTED_IDS]), more])))
         )
     return lines
+
+
+def format_gaps(notes: Iterable[ImportNote], lang: str) -> list[str]:
+    """Describe the notes that make a check inconclusive."""
+    return [note.describe_handling(lang) for note in notes if note.key in INCOMPLETE_KEYS]
+
+
+def format_assumptions(notes: Iterable[ImportNote], lang: str, *, verbose: bool) -> list[str]:
+    """Describe the notes that are assumptions. Unless `verbose`, omit their consequences and merge the stubs."""
+    selected = sorted(
+        (note for note in notes if note.key in ASSUMPTION_KEYS), key=lambda note: ASSUMPTION_KEYS.index(note.key)
+    )
+    if verbose:
+        return [
+            translate("own.remark", lang, done=note.describe_handling(lang), means=note.describe_consequence(lang))
+            for note in selected
+        ]
+    agents = [str(note.fields["agent"]) for note in selected if note.key == "stand-in"]
+    if len(agents) > MAX_LISTED_IDS:
+        agents[MAX_LISTED_IDS:] = [translate("answer.more", lang, count=len(agents) - MAX_LISTED_IDS)]
+    stubs = translate("check.assumption.stubs", lang, agents=format_list(agents, lang))
+    return list(dict.fromkeys(stubs if note.key == "stand-in" else note.describe_handling(lang) for note in selected))

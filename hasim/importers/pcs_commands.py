@@ -37,6 +37,7 @@ _REWRITES: Final = tuple(
         (r"(?<!\S)(?:/usr)?/sbin/(?=(?:pcs|reboot|shutdown|poweroff|halt)\b)", ""),
         (r"(\sresource\s+create\s+(\S+)\s.*\s)(?:--)?master(?=\s|$)", r"\1promotable \2-master"),
         (r"(\sresource\s+create\s.*\s)--clone(?=\s|$)", r"\1clone"),
+        (r"(\s(?:resource|stonith)\s+(?:create\s+\S+\s+\S+|update\s+\S+)(?:[ \t].*?)?[ \t])params(?=\s|$)", r"\1"),
         (r"(\sresource\s+)master\s+(\S+)\s+(\S+)", r"\1promotable \3 \2"),
         (r"\bpcs\s+cluster\s+(un)?standby\b", r"pcs node \1standby"),
         (r"\bpcs\s+property\s+set\s+--node[\s=]+(\S+)", r"pcs node attribute \1"),

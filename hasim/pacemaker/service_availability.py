@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
+from itertools import takewhile
 from typing import Final, NamedTuple
 
 from hasim.cib import Cib, Element
@@ -115,6 +116,21 @@ def find_unserved(world: World) -> tuple[str, ...]:
         for element in known.resources.children
         if element.id not in served and _list_parts(world, element, known)
     )
+
+
+def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str, ...]:
+    """Return the primitives of running services that neither run nor follow a deliberately stopped group member."""
+    known = get_current_cib(world)
+    if known is None:
+        return ()
+    running = {service.name: {part.id for part in service.parts} for service in services}
+    stopped = find_stopped_ids(known, int(world.now), world.timezone)
+    missing: list[str] = []
+    for element in (element for element in known.resources.children if element.id in running):
+        members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")
+        expected = set(takewhile(lambda name: name not in stopped, members)) - running[element.id]
+        missing += (part.id for part in _list_parts(world, element, known) if part.id in expected)
+    return tuple(missing)
 
 
 def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:

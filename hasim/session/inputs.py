@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 FORMAT_VERSION = 1
 AUTOSAVE_KEY = "kept"
 """The header key for an autosave's extra state, which is dropped when a session is loaded."""
+INCOMPLETE_KEY = "incomplete"
+"""The header key for sentences on what was lost when the configuration was imported."""
 CHECKSUM_KEY = "end"
 """The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"

@@ -259,6 +259,7 @@ class Session(VerbMixin):
         config = import_config(source, nodes, lang, corosync_conf)
         options = {**config.stack_options, **options}
         session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
+        config.record_gaps(session)
         warn_about_differences(config, session.world, lang)
         return session
 

@@ -64,7 +64,7 @@ def test_single_fault_fails_check_unless_in_baseline(
 
 def test_saved_findings_replay(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     folder = tmp_path / "found"
-    assert main(["check", given, "--seconds", "0", "--save", str(folder)]) == 1
+    assert main(["check", given, "--seconds", "0", "--save", str(folder), "--verbose"]) == 1
     printed = capsys.readouterr().out
     files = sorted(folder.iterdir())
     assert files
@@ -108,7 +108,16 @@ def test_interrupt_keeps_findings() -> None:
 
 
 @pytest.mark.parametrize(
-    "words", [[], ["a", "b", "c"], ["--format", "x", "a"], ["--seconds", "-1", "a"], ["--seconds", "soon", "a"]]
+    "words",
+    [
+        [],
+        ["--workers", "0", "a"],
+        ["--workers", "2", "--dask-scheduler", "x", "a"],
+        ["a", "b", "c"],
+        ["--format", "x", "a"],
+        ["--seconds", "-1", "a"],
+        ["--seconds", "soon", "a"],
+    ],
 )
 def test_invalid_arguments_print_usage(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", *words]) == 64
@@ -138,17 +147,17 @@ def test_inactive_service_is_diagnosed(tmp_path: Path, capsys: pytest.CaptureFix
     """Without a fence device nothing starts, which must not be reported as safe."""
     path = tmp_path / "cluster.crm"
     path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
-    assert main(["check", str(path), "--seconds", "0"]) == 1
+    assert main(["check", str(path), "--seconds", "0"]) == 2
     output = " ".join(capsys.readouterr().out.split())
     assert "Not checked, because it runs nowhere to begin with: vip." in output
     assert "Why: vip runs nowhere: no fence device is configured" in output
-    assert "No single fault takes a service down" not in output
+    assert output.startswith("INCONCLUSIVE")
     main(["check", str(path), "--seconds", "0", "--format", "junit"])
     assert ElementTree.fromstring(capsys.readouterr().out)[0].get("failures") == "1"
     main(["check", str(path), "--seconds", "0", "--format", "json"])
     baseline = tmp_path / "accepted.json"
     baseline.write_text(capsys.readouterr().out, encoding="utf-8")
-    assert main(["check", str(path), "--seconds", "0", "--baseline", str(baseline)]) == 0
+    assert main(["check", str(path), "--seconds", "0", "--baseline", str(baseline)]) == 2
 
 
 def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -186,7 +195,7 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", time_left, lambda words: None)
     assert [entry.finding for entry in report.findings] == serial.list_findings()
-    assert report.single_fault_keys
+    assert report.result.failures
     assert not any(entry.cause for entry in report.findings)
     assert any("not worked out" in words for words in report.describe_limits("en"))
 

@@ -6,15 +6,15 @@ import json
 from itertools import combinations
 from xml.etree import ElementTree
 
-from hasim.analysis.failover_table import MAX_GROUPS, FailoverRow, condense_groups, group_rows
+from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance
+from hasim.analysis.formatters.fault_matrix import MAX_COLUMNS, MAX_ROWS, format_fault_matrix
 from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
-from hasim.analysis.formatters.outages_text import MAX_GROUPED_FINDINGS, format_text
+from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import MAX_UNGROUPED_FINDINGS, build_report
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
-from hasim.pacemaker.service_availability import ServicePartKind
 
 NODES = "abcdefg"
 """Enough nodes for their pairs to exceed the limit on ungrouped findings."""
@@ -42,31 +42,45 @@ def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
     }
     assert len(explained) < len(cuts) / 2
     output = format_text(report, "en")
-    others = [item for item in cuts if item.grouped_under]
-    assert f"(and {len(others) - MAX_GROUPED_FINDINGS} more like this)" in output
-    assert "findings are in the output of" not in output
+    assert f"(and {len(report.findings) - 1} more like this)" in " ".join(output.split())
+    assert output.count("Why:") == 1
+    assert len(output.splitlines()) <= 40
+    assert format_text(report, "en", verbose=True).count("Same cause:") == len(report.findings) - 1
     data = json.loads(format_json(report, "en"))
     assert {key.partition(" ")[0] for key in data["accepted"]} >= pairs
-    failures = list(ElementTree.fromstring(format_junit(report, "en", None)).iter("failure"))
+    failures = list(ElementTree.fromstring(format_junit(report, "en")).iter("failure"))
     assert all(item.text for item in failures)
 
 
-def test_condensed_table_accounts_for_all_faults() -> None:
-    def row(
-        event: Disturbance, verdict: ServiceVerdict, waited: float = 0, kind: ServicePartKind | None = None
-    ) -> FailoverRow:
-        return FailoverRow(event, (ServiceOutcome(f"on-{event.node}", verdict, ("a",), waited, kind),))
+def build_row(event: Disturbance, verdict: ServiceVerdict, seconds: float = 0, service: str = "app") -> FailoverRow:
+    return FailoverRow(event, (ServiceOutcome(service, verdict, ("a",), seconds),))
 
-    cuts = [
-        row(Disturbance("cut", *pair), ServiceVerdict.MULTIPLE_ACTIVE, kind=ServicePartKind.ADDRESS)
-        for pair in combinations(NODES, 2)
+
+def test_short_table_keeps_outages_and_counts_the_rest() -> None:
+    moves = [build_row(Disturbance("cut", *pair), ServiceVerdict.MOVES, 3) for pair in combinations(NODES, 2)]
+    harmless = [build_row(Disturbance("reboot", name), ServiceVerdict.STAYS) for name in NODES]
+    down = [build_row(Disturbance("unplug", name), ServiceVerdict.DOWN) for name in NODES]
+    rows = [*moves, *harmless, *down]
+    _, *table, more, quiet = format_fault_matrix(rows, ["app"], "en", verbose=False)
+    assert len(table) == MAX_ROWS
+    assert sum(line.endswith("STAYS DOWN") for line in table) == len(down)
+    assert more.startswith(f"{len(moves) + len(down) - MAX_ROWS} more faults")
+    assert quiet.startswith(f"{len(harmless)} of {len(rows)} ")
+    verbose = "\n".join(format_fault_matrix(rows, ["app"], "en", verbose=True))
+    assert all(row.event.describe("en") in verbose for row in rows)
+
+
+def test_short_table_keeps_the_worst_services() -> None:
+    rows = [build_row(Disturbance("reboot", name), ServiceVerdict.MOVES, 3, name) for name in NODES[:-1]]
+    rows.append(build_row(Disturbance("reboot", "g"), ServiceVerdict.DOWN, service="g"))
+    lines = format_fault_matrix(rows, NODES, "en", verbose=False)
+    assert lines[0].split() == ["Fault", "a", "b", "g"]
+    assert f"{len(NODES) - MAX_COLUMNS} more services" in lines[-2]
+
+
+def test_merged_rows_show_the_range_of_their_downtimes() -> None:
+    rows = [
+        build_row(Disturbance("fails", "a", name), ServiceVerdict.RECOVERS, seconds)
+        for name, seconds in (("x", 33), ("y", 2), ("z", 9))
     ]
-    boots = [row(Disturbance("reboot", name), ServiceVerdict.RECOVERS, waited) for waited, name in enumerate(NODES, 1)]
-    losses = [row(Disturbance("power-off", name), ServiceVerdict.MOVES, 3) for name in NODES]
-    down = [row(Disturbance("unplug", name), ServiceVerdict.DOWN) for name in NODES]
-    table = group_rows([*cuts, *boots, *losses, *down])
-    output = condense_groups(table)
-    assert sum(len(line.rows) + line.similar_count for line in output) == len(table)
-    assert [line.rows[0].event.key for line in output[:2]] == ["cut:a:b", "reboot:g"]
-    assert [line.rows[0] for line in output[2:]] == [*losses, *down]
-    assert condense_groups(table[:MAX_GROUPS]) == table[:MAX_GROUPS]
+    assert format_fault_matrix(rows, ["app"], "en", verbose=False)[1] == "x, y or z fails on a  down 2-33 s"

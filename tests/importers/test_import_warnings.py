@@ -23,11 +23,12 @@ def test_failed_commands_are_listed_on_stderr(
     path = tmp_path / "cluster.sh"
     path.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
     main([*command, str(path), "--lang", lang])
-    first, second, *rest = capsys.readouterr().err.splitlines()
+    output = capsys.readouterr()
+    first, second, *_ = output.err.splitlines()
     assert first.startswith(f"{path}: ")
     assert word in first
     assert second.startswith(f"  {MISSING} absent: ")
-    assert any("ocf:acme:database" in line for line in rest) == (command != ["why"])
+    assert command == ["why"] or "ocf:acme:database" in output.out.partition("\n\n")[0]
 
 
 def test_long_warning_list_is_truncated() -> None:

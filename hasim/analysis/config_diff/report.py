@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, Final, Literal
@@ -19,9 +18,12 @@ from hasim.analysis.config_diff.evaluators import STARTUP, SchedulerEvaluator, S
 from hasim.analysis.diagnosis import TraceDiagnoser
 from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup
 from hasim.analysis.fault_injection import ServiceVerdict
-from hasim.analysis.formatters.outages_json_junit import build_testcase, format_testsuite
-from hasim.analysis.formatters.outages_text import describe_faults, format_diagnosis, format_names
+from hasim.analysis.formatters.fault_matrix import describe_faults
+from hasim.analysis.formatters.outages_json_junit import build_testcase, dump_json, format_testsuite, serialize_result
+from hasim.analysis.formatters.outages_text import format_diagnosis, format_names, format_preamble
 from hasim.analysis.formatters.terminal import format_item, wrap_text
+from hasim.analysis.verdict import CheckResult, Verdict
+from hasim.cib import Element
 from hasim.i18n import format_list, translate
 from hasim.importers import ImportedConfig
 
@@ -55,13 +57,38 @@ def run_comparison(
         changes.append(ExplainedOutcomeChange(change, *_diagnose(change, comparison, options.lang), session, file))
     lang, both = options.lang, (("OLD", old), ("NEW", new))
     warnings = [f"{name}: {line}" for name, config in both for line in config.list_warnings(lang)]
-    formatters = {
-        "text": lambda: _format_text(comparison, changes, lang),
-        "json": lambda: _format_json(comparison, changes, lang, warnings),
-        "junit": lambda: _format_junit(comparison, changes, lang, warnings),
-    }
+    result = _assess(comparison, old, new, lang)
+    assumptions = new.list_assumptions(lang, verbose=options.verbose)
+    if options.format == "json":
+        text = dump_json(serialize_result(result, assumptions) | _serialize(comparison, changes, lang, warnings))
+    elif options.format == "junit":
+        cases = _build_testcases(comparison, changes, lang)
+        text = format_testsuite(cases, "hasim check OLD NEW", result, assumptions, warnings)
+    else:
+        headline = f"{result.verdict.name}: {_format_summary(comparison, lang)}"
+        headline = result.describe(lang) if result.verdict is Verdict.INCONCLUSIVE else headline
+        lines = [*format_preamble(headline, result, assumptions, lang), *_iter_lines(comparison, changes, lang)]
+        text = "\n".join(lines) + "\n"
+    return CheckOutput(text, files, result)
+
+
+def _assess(comparison: ConfigComparison, old: ImportedConfig, new: ImportedConfig, lang: str) -> CheckResult:
+    """Return the verdict of a comparison. One that only the scheduler has evaluated can fail, but never pass."""
     worse = tuple(change.events[0].key for change in comparison.select(ChangeKind.WORSE))
-    return CheckOutput(formatters[options.format](), files, worse)
+    gaps = []
+    for name, config, side in (("OLD", old, comparison.old), ("NEW", new, comparison.new)):
+        if isinstance(side, SimulatedEvaluator):
+            reasons = side.search.list_import_gaps(lang)
+        else:
+            reasons = [translate("check.gap.import", lang, reason=reason) for reason in config.list_gaps(lang)]
+        gaps += [f"{name}: {reason}" for reason in reasons]
+    if comparison.skipped_count:
+        gaps.append(translate("check.gap.untried", lang, count=comparison.skipped_count))
+    if not worse and not comparison.new.services:
+        gaps.append(translate("check.gap.idle", lang))
+    if not worse and isinstance(comparison.new, SchedulerEvaluator):
+        gaps.append(translate("check.gap.static", lang))
+    return CheckResult(worse, tuple(gaps))
 
 
 def _diagnose(change: OutcomeChange, comparison: ConfigComparison, lang: str) -> tuple[str, str]:
@@ -87,12 +114,7 @@ def _dump_session(change: OutcomeChange, comparison: ConfigComparison) -> str:
     )
 
 
-def _format_text(comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str) -> str:
-    return "\n".join(_iter_lines(comparison, changes, lang)) + "\n"
-
-
 def _iter_lines(comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str) -> Iterator[str]:
-    yield from wrap_text(_format_summary(comparison, lang))
     yield from wrap_text(translate("change.faults", lang, count=len(comparison.faults)))
     for relocation in comparison.relocations:
         yield from wrap_text(
@@ -119,8 +141,6 @@ def _format_limits(comparison: ConfigComparison, lang: str) -> Iterator[str]:
     ):
         if names:
             yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)))
-    if comparison.skipped_count:
-        yield from wrap_text(translate("change.interrupted", lang, count=comparison.skipped_count))
     yield from wrap_text(
         translate("change.left.static" if isinstance(comparison.new, SchedulerEvaluator) else "change.left", lang)
     )
@@ -179,16 +199,16 @@ def _describe_outcome(tense: Literal["was", "is"], worst: WorstOutcome | None, l
     )
 
 
-def _format_json(
+def _serialize(
     comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str, warnings: list[str]
-) -> str:
+) -> dict[str, Any]:
     data: dict[str, Any] = {"summary": _format_summary(comparison, lang)}
     for kind in ChangeKind:
         data[kind] = [_serialize_change(item, lang) for item in changes if item.change.kind is kind]
     data["moved"] = [{"service": item.service, "old": item.old, "new": item.new} for item in comparison.relocations]
     data |= {"only_old": comparison.only_old, "only_new": comparison.only_new, "silent": comparison.inactive}
     data |= {"faults": len(comparison.faults), "remarks": warnings, "left_out": list(_format_limits(comparison, lang))}
-    return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
+    return data
 
 
 def _serialize_change(explained: ExplainedOutcomeChange, lang: str) -> dict[str, Any]:
@@ -201,7 +221,6 @@ def _serialize_change(explained: ExplainedOutcomeChange, lang: str) -> dict[str,
         "new": _serialize_outcome(change.new),
         "why": explained.cause,
         "prevention": explained.prevention,
-        "session": explained.session,
     }
 
 
@@ -212,10 +231,8 @@ def _serialize_outcome(worst: WorstOutcome | None) -> dict[str, Any] | None:
     return {"outcome": outcome.verdict, "nodes": outcome.nodes, "seconds": outcome.downtime, "twice": outcome.conflict}
 
 
-def _format_junit(
-    comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str, warnings: list[str]
-) -> str:
-    """Format one test case per fault and service of the new configuration; regressions fail."""
+def _build_testcases(comparison: ConfigComparison, changes: list[ExplainedOutcomeChange], lang: str) -> list[Element]:
+    """Build one test case per fault and service of the new configuration; regressions fail."""
     worse = {
         (name, event): explained
         for explained in changes
@@ -238,4 +255,4 @@ def _format_junit(
                     f"change.{name}", event.describe(lang), message, failed.cause if failed is not None else ""
                 )
             )
-    return format_testsuite(cases, "hasim check OLD NEW", warnings)
+    return cases

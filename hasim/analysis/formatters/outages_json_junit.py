@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.formatters.outages_text import describe_events, describe_outcome
 from hasim.analysis.outage_report import OutageReport
+from hasim.analysis.outage_search import format_inactive_key
+from hasim.analysis.verdict import CheckResult
 from hasim.cib import Element
 from hasim.cib.xml import write_xml
 from hasim.i18n import translate
@@ -27,11 +29,11 @@ def format_json(report: OutageReport, lang: str) -> str:
             "prevention": entry.prevention,
             "alike": entry.grouped_under,
             "like": [[item.describe(lang) for item in trace.events] for trace in entry.finding.similar],
-            "session": entry.session,
         }
         for entry in report.findings
     ]
     data = {
+        **serialize_result(report.result, report.assumptions),
         "nodes": report.nodes,
         "services": report.services,
         "silent": report.inactive,
@@ -43,11 +45,21 @@ def format_json(report: OutageReport, lang: str) -> str:
         "costs": [
             {"key": entry.key, "text": entry.describe(lang), "instead": entry.command} for entry in report.advisories
         ],
-        "accepted": report.list_keys(),
+        "accepted": report.keys,
         "tried": report.injection_count,
         "left_out": report.describe_limits(lang),
     }
-    return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
+    return dump_json(data)
+
+
+def serialize_result(result: CheckResult, assumptions: Sequence[str]) -> dict[str, Any]:
+    """Return the JSON fields that state a verdict."""
+    return {"verdict": result.verdict, "gaps": result.gaps, "assumptions": assumptions, "failures": result.failures}
+
+
+def dump_json(data: Mapping[str, Any]) -> str:
+    """Serialize as ASCII, so that redirected output is valid UTF-8 in every locale."""
+    return json.dumps(data, indent=1) + "\n"
 
 
 def _serialize_row(row: FailoverRow, lang: str) -> dict[str, Any]:
@@ -72,14 +84,14 @@ def parse_baseline(text: str) -> frozenset[str]:
     return frozenset(keys)
 
 
-def format_junit(report: OutageReport, lang: str, baseline: Collection[str] | None) -> str:
+def format_junit(report: OutageReport, lang: str) -> str:
     """Format one test case per single fault and service, and one per sequence."""
-    failures = report.list_failures(baseline)
+    failures = report.result.failures
     cases = []
     for name in report.inactive:
         failure = (
             describe_outcome(ServiceOutcome(name, ServiceVerdict.DOWN), lang)
-            if f"begins {name}={ServiceVerdict.DOWN}" in failures
+            if format_inactive_key(name) in failures
             else ""
         )
         cases.append(build_testcase("to begin with", name, failure, report.inactive_diagnosis.cause))
@@ -104,7 +116,7 @@ def format_junit(report: OutageReport, lang: str, baseline: Collection[str] | No
             )
             failure = summary if explained.finding.key in failures else ""
             cases.append(build_testcase("series", describe_events(explained.finding, lang), failure, explained.cause))
-    return format_testsuite(cases, "hasim check", report.warnings)
+    return format_testsuite(cases, "hasim check", report.result, report.assumptions, report.warnings)
 
 
 def _describe_cause(report: OutageReport, key: str, lang: str) -> str:
@@ -126,9 +138,24 @@ def build_testcase(group: str, name: str, failure: str, cause: str) -> Element:
     return Element("testcase", {"classname": group, "name": name}, children)
 
 
-def format_testsuite(cases: Sequence[Element], name: str, warnings: Sequence[str] = ()) -> str:
-    """Serialize test cases as JUnit XML, with `warnings` as the suite's standard error."""
+def format_testsuite(
+    cases: Sequence[Element], name: str, result: CheckResult, assumptions: Sequence[str], warnings: Sequence[str]
+) -> str:
+    """Serialize test cases as JUnit XML in ASCII. Each reason for an inconclusive verdict is a test with an error."""
+    values = [("verdict", str(result.verdict)), *(("assumption", text) for text in assumptions)]
+    properties = Element(
+        "properties", {}, tuple(Element("property", {"name": key, "value": value}) for key, value in values)
+    )
+    errors = [
+        Element("testcase", {"classname": "inconclusive", "name": gap}, (Element("error", {"message": gap}),))
+        for gap in result.gaps
+    ]
     stderr = (Element("system-err", {}, (), "\n".join(warnings)),) if warnings else ()
-    failures = str(sum(bool(case.children) for case in cases))
-    suite = Element("testsuite", {"name": name, "tests": str(len(cases)), "failures": failures}, (*cases, *stderr))
-    return write_xml(Element("testsuites", {}, (suite,)))
+    counts = {
+        "tests": len(errors) + len(cases),
+        "failures": sum(bool(case.children) for case in cases),
+        "errors": len(errors),
+    }
+    attributes = {"name": name, **{key: str(value) for key, value in counts.items()}}
+    suite = Element("testsuite", attributes, (properties, *errors, *cases, *stderr))
+    return write_xml(Element("testsuites", {}, (suite,))).encode("ascii", "xmlcharrefreplace").decode()

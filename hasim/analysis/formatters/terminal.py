@@ -11,7 +11,9 @@ from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
     from rich.console import Console, ConsoleOptions
+    from rich.measure import Measurement
     from rich.segment import Segment
+    from rich.table import Table
 
 WIDTH: Final = 80
 
@@ -39,6 +41,12 @@ class _WrappedCell:
 
     text: str
 
+    def __rich_measure__(self, console: Console, options: ConsoleOptions) -> Measurement:
+        from rich.cells import cell_len
+        from rich.measure import Measurement
+
+        return Measurement(1, max(map(cell_len, self.text.split("\n"))))
+
     def __rich_console__(self, console: Console, options: ConsoleOptions) -> Iterator[Segment]:
         from rich.cells import chop_cells
         from rich.segment import Segment
@@ -48,23 +56,38 @@ class _WrappedCell:
                 yield from (Segment(f"{part}\n") for part in chop_cells(line, options.max_width))
 
 
-def format_table(rows: Iterable[Sequence[str]], *, first_width: int | None = None, gap: int = 2) -> list[str]:
-    """Render rows as borderless plain text. The last column wraps, and so does the first if its width is given."""
-    from rich.console import Console
+def format_table(rows: Iterable[Sequence[str]], *, gap: int = 2) -> list[str]:
+    """Render rows as borderless plain text. The last column wraps."""
     from rich.table import Column, Table
     from rich.text import Text
 
     rows = list(rows)
     if not rows:
         return []
-    columns = [Column(width=first_width, max_width=first_width or 30, overflow="fold") for _ in rows[0][1:]]
+    columns = [Column(max_width=30, overflow="fold") for _ in rows[0][1:]]
     table = Table.grid(*columns, Column(ratio=1), padding=(0, gap, 0, 0), expand=True)
     for *cells, last in rows:
-        table.add_row(*(_WrappedCell(cell) if first_width else Text(cell) for cell in cells), _WrappedCell(last))
-    lines = Console(width=WIDTH, legacy_windows=False).render_lines(table, pad=False)
-    return ["".join(segment.text for segment in line).rstrip() for line in lines]
+        table.add_row(*map(Text, cells), _WrappedCell(last))
+    return _render(table)
 
 
 def format_item(number: int, paragraphs: Iterable[str]) -> list[str]:
     """Render one entry of a numbered list."""
     return format_table([(f"{number:2}.", "\n".join(paragraphs))], gap=1)
+
+
+def _render(table: Table) -> list[str]:
+    from rich.console import Console
+
+    lines = Console(width=WIDTH, legacy_windows=False).render_lines(table, pad=False)
+    return ["".join(segment.text for segment in line).rstrip() for line in lines]
+
+
+def format_columns(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Render rows with each column as wide as its content. If they do not fit, the widest columns wrap."""
+    from rich.table import Column, Table
+
+    table = Table.grid(*(Column(overflow="fold") for _ in rows[0]), padding=(0, 2, 0, 0))
+    for row in rows:
+        table.add_row(*map(_WrappedCell, row))
+    return _render(table)

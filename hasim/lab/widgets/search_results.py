@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from html import escape
 from typing import Final, Protocol
 
@@ -11,7 +12,8 @@ import ipywidgets as widgets
 
 from hasim.analysis import OutageFinding
 from hasim.analysis.failover_table import FailoverRow, group_rows
-from hasim.analysis.formatters.outages_text import describe_faults, describe_finding, describe_outcomes
+from hasim.analysis.formatters.fault_matrix import describe_cell, describe_faults, describe_harmless
+from hasim.analysis.formatters.outages_text import describe_finding
 from hasim.analysis.outage_report import ExplainedFinding
 from hasim.export.templating import render_table
 from hasim.i18n import translate
@@ -22,8 +24,8 @@ from hasim.linux.time_formats import to_local_time
 
 
 def render_search_status(search: BackgroundSearch, lang: str, *more: str) -> str:
-    """Render the progress. Screen readers announce it only when the search is not running."""
-    parts = (_describe_progress(search, lang), _describe_all_clear(search, lang), *more)
+    """Render the verdict and the progress. Screen readers announce it only when the search is not running."""
+    parts = (*_describe_verdict(search, lang), _describe_progress(search, lang), *more)
     role = "" if search.is_running else ' role="status"'
     return f'<div lang="{lang}"{role}>{"".join(f"<p>{escape(part)}</p>" for part in parts if part)}</div>'
 
@@ -33,7 +35,7 @@ def _describe_progress(background: BackgroundSearch, lang: str) -> str:
     if analysis is None:
         return translate("weak.begins", lang)
     if not analysis.services:
-        return translate("weak.idle", lang)
+        return ""
     search = analysis.trace_search
     if background.is_finished:
         return translate("weak.ended", lang, count=analysis.max_depth)
@@ -48,14 +50,15 @@ def _describe_progress(background: BackgroundSearch, lang: str) -> str:
     )
 
 
-def _describe_all_clear(search: BackgroundSearch, lang: str) -> str:
-    """Return the message that no single fault causes an outage, once all have been tried."""
+def _describe_verdict(search: BackgroundSearch, lang: str) -> tuple[str, ...]:
+    """Return the verdict and its reasons, unless single faults are still being tried."""
     analysis = search.analysis
-    if analysis is None or not analysis.services or not (analysis.trace_search.injection_count or search.is_finished):
-        return ""
-    return (
-        "" if any(explained.finding.is_single_fault for explained in search.findings) else translate("check.safe", lang)
-    )
+    if analysis is None or (search.is_running and not analysis.trace_search.injection_count):
+        return ()
+    result = analysis.assess(lang)
+    if search.error:
+        result = replace(result, gaps=(*result.gaps, translate("check.gap.error", lang)))
+    return result.describe(lang), *result.gaps
 
 
 def render_finding(explained: ExplainedFinding, lang: str) -> str:
@@ -70,23 +73,18 @@ def render_finding(explained: ExplainedFinding, lang: str) -> str:
     return f'<div lang="{lang}">{"".join(parts)}</div>'
 
 
-def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
-    """Render the failover table, with the harmless faults in one line below it."""
-    lines = group_rows(rows)
-    quiet = [describe_faults(line, lang) for line in lines if line.rows[0].is_harmless]
-    harmful = [group for group in lines if not group.rows[0].is_harmless]
+def render_failover_table(rows: Sequence[FailoverRow], lang: str) -> str:
+    """Render the failover table with one column per service, and the number of harmless faults below it."""
+    services = [outcome.service for outcome in rows[0].outcomes]
+    groups = group_rows(row for row in rows if not row.is_harmless)
     table = render_table(
-        [translate(f"weak.table.{key}", lang) for key in ("fault", "end")],
-        [(describe_faults(group, lang), describe_outcomes(group.outcomes, lang, named=False)) for group in harmful],
+        [translate("check.table.fault", lang), *services],
+        [(describe_faults(group, lang), *(describe_cell(group, name, lang) for name in services)) for group in groups],
         caption=translate("weak.table.caption", lang),
-        row_attributes=[
-            {"class": "hasim-outages-lost"} if any(outcome.verdict.is_outage for outcome in group.outcomes) else {}
-            for group in harmful
-        ],
+        row_attributes=[{"class": "hasim-outages-lost"} if group.has_outage else {} for group in groups],
         lang=lang,
     )
-    below = translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)) if quiet else ""
-    return f"{table}<p>{escape(below)}</p>"
+    return f"{table}<p>{escape(describe_harmless(rows, lang))}</p>"
 
 
 REFRESH_INTERVAL: Final = 0.3

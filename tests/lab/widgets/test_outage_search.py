@@ -101,7 +101,7 @@ def test_the_failover_table_is_one_click_away(board: Board) -> None:
     box = board.view.outage_search._box
     assert box is not None
     box._table.value = True
-    assert "<td>node1 loses power</td><td>moves to node2, 3 s</td>" in box._effects.value
+    assert "<td>node1 loses power</td><td>to node2, 3 s</td>" in box._effects.value
 
 
 def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
@@ -141,7 +141,8 @@ def test_without_a_service_there_is_nothing_to_take_down() -> None:
         )
 
     asyncio.run(search())
-    assert translate("weak.idle", "en") in stands(board)
+    assert translate("check.gap.idle", "en") in stands(board)
+    assert "INCONCLUSIVE" in stands(board)
 
 
 def test_a_cluster_that_no_single_fault_takes_down_is_told_so() -> None:
@@ -155,4 +156,4 @@ def test_a_cluster_that_no_single_fault_takes_down_is_told_so() -> None:
         board.view.outage_search.toggle()
 
     asyncio.run(search())
-    assert translate("check.safe", "en") in stands(board)
+    assert translate("check.verdict.pass", "en") in stands(board)

@@ -1,0 +1,227 @@
+"""An incomplete analysis never passes, and findings name their real cause."""
+
+from __future__ import annotations
+
+import json
+import pickle
+from concurrent.futures import BrokenExecutor, Executor, Future
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+
+from hasim import Session
+from hasim.analysis import Disturbance, FaultTrace, OutageSearch, ServiceVerdict, Verdict, state_space
+from hasim.analysis.check_command import CheckOptions, run_check
+from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
+from hasim.analysis.outage_report import build_report
+from hasim.analysis.state_space import StateSpace
+from hasim.cli import main
+from hasim.importers import parse_config
+
+SAFE = """\
+pcs cluster setup demo a b c
+pcs stonith create power fence_apc ip=10.0.0.9 username=admin password=S3CRET pcmk_host_list="a b c"
+pcs resource create app ocf:pacemaker:Dummy op monitor interval=10s
+"""
+LOST = SAFE + "pcs constraint colocation add app with absent\n"
+UNFENCED = "node a\nnode b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
+APP = "primitive app Dummy op monitor interval=10s\n"
+
+
+@pytest.fixture
+def few_faults(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Inject only two faults, for tests that are about the verdict."""
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_major_faults", lambda world: [Disturbance("power-off", "a")])
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [Disturbance("reboot", "a")])
+
+
+def check(folder: Path, *texts: str, options: tuple[str, ...] = ()) -> int:
+    paths = [folder / f"cluster{number}" for number in range(len(texts))]
+    for path, text in zip(paths, texts, strict=True):
+        path.write_text(text, encoding="utf-8")
+    limits = ("--seconds", "0", "--workers", "1") if len(texts) == 1 else ()
+    return main(["check", *map(str, paths), *limits, *options])
+
+
+def search_single_faults(session: Session, executor: Executor | None = None) -> OutageSearch:
+    search = OutageSearch(session, executor)
+    list(search.run(lambda: False, max_depth=1))
+    return search
+
+
+def test_safe_cluster_passes_with_assumptions_first(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert check(tmp_path, SAFE) == 0
+    top = capsys.readouterr().out.partition("\n\n")[0]
+    assert top.startswith("PASS")
+    assert all(word in top for word in ("Assumptions:", "fence_apc", "token"))
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_lost_command_is_inconclusive_in_every_format(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert check(tmp_path, LOST) == 2
+    assert capsys.readouterr().out.startswith("INCONCLUSIVE")
+    assert check(tmp_path, LOST, options=("--format", "junit")) == 2
+    suite = ElementTree.fromstring(capsys.readouterr().out)[0]
+    assert (suite.get("errors"), len(list(suite.iter("error")))) == ("1", 1)
+    assert check(tmp_path, LOST, options=("--format", "json")) == 2
+    baseline = tmp_path / "accepted.json"
+    baseline.write_text(capsys.readouterr().out, encoding="utf-8")
+    assert json.loads(baseline.read_bytes())["verdict"] == "inconclusive"
+    assert check(tmp_path, LOST, options=("--baseline", str(baseline))) == 2
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_lost_command_is_remembered_by_a_saved_session() -> None:
+    with pytest.warns(UserWarning, match="failed"):
+        session = Session.from_config(LOST)
+    assert search_single_faults(Session.loads(session.dumps())).assess().verdict is Verdict.INCONCLUSIVE
+    assert search_single_faults(Session.from_config(SAFE)).assess().verdict is Verdict.PASS
+
+
+def test_comparison_with_a_lost_line_is_inconclusive(tmp_path: Path) -> None:
+    single = "node a\nproperty stonith-enabled=false\n" + APP
+    assert check(tmp_path, single, single + "colocaton typo inf: app other\n") == 2
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "pcs resource create x IPaddr2 params ip=10.47.0.5 cidr_netmask=24",
+        "pcs resource create x IPaddr2 \\\n  params ip=10.47.0.5 op monitor interval=5s",
+        "pcs resource create x IPaddr2 ip=10.47.0.4\npcs resource update x params ip=10.47.0.5",
+        "pcs stonith create x fence_apc params ip=10.47.0.5 username=u",
+        "pcs resource create params IPaddr2 ip=10.47.0.5",
+    ],
+)
+def test_params_keyword_of_old_pcs_scripts_is_ignored(command: str) -> None:
+    config = parse_config(command)
+    assert config.list_gaps() == []
+    assert 'value="10.47.0.5"' in config.cib.text()
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["[root@a ~]# crm configure show\n{}[root@a ~]# \n", "crm(live/a)configure# show\n{}crm(live/a)configure# quit\n"],
+)
+def test_prompts_in_a_transcript_are_no_loss(text: str) -> None:
+    assert parse_config(text.format(UNFENCED + APP)).list_gaps() == []
+
+
+@pytest.mark.usefixtures("few_faults")
+@pytest.mark.parametrize("updates", [0, 1])
+def test_interrupt_with_untried_faults_is_inconclusive(updates: int) -> None:
+    calls = iter(range(100))
+
+    def interrupt(text: str) -> None:
+        if next(calls) == updates:
+            raise KeyboardInterrupt
+
+    output = run_check(parse_config(SAFE), CheckOptions(seconds=0), None, lambda seconds: lambda: True, interrupt)
+    assert output.result.verdict is Verdict.INCONCLUSIVE
+    assert "PASS" not in output.text
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_fault_that_cannot_be_injected_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(state_space, "inject_disturbance", lambda world, event, services: None)
+    (gap,) = search_single_faults(Session.from_config(SAFE)).assess().gaps
+    assert "a loses power" in gap
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_dead_worker_is_inconclusive_but_loses_no_results() -> None:
+    class DyingExecutor(Executor):
+        def submit(self, *args: Any, **kwargs: Any) -> Future[Any]:
+            future: Future[Any] = Future()
+            future.set_exception(BrokenExecutor("killed"))
+            return future
+
+    search = search_single_faults(Session.from_config(SAFE), DyingExecutor())
+    assert len(search.failover_table) == search.fault_count
+    assert ["killed" in gap for gap in search.assess().gaps] == [True]
+
+
+def test_scheduler_alone_cannot_pass(tmp_path: Path) -> None:
+    assert check(tmp_path, UNFENCED + APP + "clone many app meta clone-max=101\n") == 2
+
+
+@pytest.mark.parametrize(
+    ("setting", "missing"), [("params fail_start_on=a", ("second", "third")), ("meta target-role=Stopped", ())]
+)
+def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]) -> None:
+    members = f"primitive second ocf:pacemaker:Dummy {setting}\nprimitive third Dummy\ngroup all app second third\n"
+    search = OutageSearch(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").create_session())
+    assert search.assess().failures == tuple(f"begins {name}=down" for name in missing)
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_baseline_is_ascii_without_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    text = SAFE + "pcs constraint location app avoids b c\n"
+    assert check(tmp_path, text, options=("--format", "json", "--lang", "ja")) == 1
+    output = capsys.readouterr().out
+    assert output.isascii()
+    assert not any(word in output for word in ("S3CRET", "<cib", "10.0.0.9"))
+    (tmp_path / "accepted.json").write_text(output, encoding="cp932")
+    assert check(tmp_path, text, options=("--baseline", str(tmp_path / "accepted.json"))) == 0
+    assert "the baseline accepts" in capsys.readouterr().out
+
+
+def test_analysis_leaves_the_session_unchanged() -> None:
+    session = parse_config(UNFENCED + APP).create_session()
+    session.wait(5)
+    session.wait(7)
+    session.undo()
+    world, saved, state = session.world, session.dumps(), repr(session.world)
+    events = session.events()
+    search = OutageSearch(session)
+    list(search.run(lambda: search.trace_search.injection_count < 5, max_depth=2))
+    assert build_report(search, "en", lambda: True, lambda text: None).findings
+    assert session.world is world
+    assert (session.dumps(), repr(session.world), session.can_redo) == (saved, state, True)
+    assert session.events().equals(events)
+    assert pickle.loads(pickle.dumps(session)).world == world
+
+
+@pytest.mark.parametrize("interval", [500, 3600, 86400])
+def test_slow_monitor_delays_recovery_and_is_named(interval: int) -> None:
+    slow = f"primitive addr IPaddr2 params ip=10.49.0.5 cidr_netmask=32 op monitor interval={interval}\n"
+    text = f"{UNFENCED}primitive app Dummy op monitor interval=7200\n{slow}group all app addr\n"
+    search = OutageSearch(parse_config(text).create_session())
+    summary = StateSpace(search.initial_world).inject((), Disturbance("fails", "a", "addr"))
+    assert summary is not None
+    (outcome,) = summary.outcomes
+    assert outcome.verdict is ServiceVerdict.RECOVERS
+    assert 0 < (outcome.downtime or 0) <= interval + 1
+    advisories = [item.describe("en") for batch in search.iter_advisories() for item in batch]
+    assert any(f"next monitor of addr, for up to {interval} s" in text for text in advisories)
+
+
+def test_slow_ping_monitor_does_not_hide_an_outage() -> None:
+    ping = "primitive ping ocf:pacemaker:ping params host_list=10.0.0.1 op monitor interval=3600\nclone pings ping\n"
+    rule = "location connected app rule -inf: not_defined pingd or pingd lt 1\n"
+    diagnosis = diagnose(UNFENCED + APP + ping + rule, Disturbance("host-down", other="10.0.0.1"))
+    assert "10.0.0.1" in diagnosis.cause
+
+
+def diagnose(text: str, event: Disturbance) -> Diagnosis:
+    space = StateSpace(OutageSearch(parse_config(text).create_session()).initial_world)
+    summary = space.inject((), event)
+    assert summary is not None
+    assert summary.outages
+    return diagnose_trace(space, (FaultTrace((event,), summary.outages, (summary.inputs,)), "en"))
+
+
+def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
+    database = "primitive db ocf:pacemaker:Stateful op monitor interval=10s\nclone dbs db meta promotable=true\n"
+    diagnosis = diagnose(
+        f"{UNFENCED}{database}location first dbs role=Promoted 100: a\n", Disturbance("fails", "a", "db")
+    )
+    assert "no monitor for its promoted role" in diagnosis.cause
+    assert "db:Promoted" in diagnosis.prevention
+
+
+def test_unreachable_node_is_the_cause_rather_than_a_score() -> None:
+    text = "node a\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=3000\n" + APP
+    assert "clients cannot reach" in diagnose(text, Disturbance("unplug", "a")).cause
