@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Final
 
-from hasim.analysis.diagnosis import build_monitor_command, run_commands
+from hasim.analysis.diagnosis import build_monitor_command, list_monitor_intervals, run_commands
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
@@ -61,7 +61,7 @@ class AvoidableInterruption:
     @property
     def key(self) -> str:
         """The identifier in JSON output."""
-        return f"{self.kind} {self.service}"
+        return f"{self.kind} {self.trace.events[-1].other if self.kind == 'slow-monitor' else self.service}"
 
 
 def find_advisories(state_space: StateSpace, node: str) -> list[AvoidableInterruption]:
@@ -123,11 +123,7 @@ def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[A
     """Find services that stay down until a rare monitor runs, but would recover sooner with a frequent one."""
     for index, service in enumerate(services):
         for part, node in product(service.parts, start.nodes):
-            executor = start.stacks[node].executor
-            requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
-            interval = min(
-                (item.interval for item in requests if item.resource.partition(":")[0] == part.id), default=0
-            )
+            interval = min(list_monitor_intervals(start, node, part.id), default=0)
             event = Disturbance("fails", node, part.id)
             slow = inject_disturbance(start, event, services) if interval >= SLOW_MONITOR_MS else None
             if slow is None or slow.outages or not (outcome := slow.outcomes[index]).downtime:
@@ -138,7 +134,6 @@ def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[A
             if fast is not None and (fast.outcomes[index].downtime or 0) < interval / 1000:
                 trace = FaultTrace((event,), (outcome,), (slow.inputs,))
                 yield AvoidableInterruption("slow-monitor", service.name, (node,), interval / 1000, command, trace)
-                break
 
 
 def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:

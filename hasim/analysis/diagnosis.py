@@ -85,6 +85,13 @@ def add_quorum_device(world: World) -> World | None:
     return sandbox.world if succeeded else None
 
 
+def list_monitor_intervals(world: World, node: str, resource: str) -> list[int]:
+    """List the intervals (ms) of the recurring monitors that a node runs for a primitive."""
+    executor = world.stacks[node].executor
+    requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
+    return [request.interval for request in requests if request.resource.partition(":")[0] == resource]
+
+
 def build_monitor_command(world: World, resource: str, *, promoted: bool) -> str:
     """Return a command that adds a frequent monitor. Pacemaker needs a distinct interval for each role."""
     cib = get_current_cib(world)
@@ -221,13 +228,7 @@ class TraceDiagnoser:
             return ""
         if self._explanation is not None and self._explanation.situation.startswith("unmanaged"):
             return ""  # Maintenance mode cancels the monitors.
-        executor = self._worlds[-2].stacks[event.node].executor
-        monitored = (
-            {monitor.request.resource.partition(":")[0] for monitor in executor.recurring.values()}
-            if executor
-            else {event.other}
-        )
-        return "" if event.other in monitored else event.other
+        return "" if list_monitor_intervals(self._worlds[-2], event.node, event.other) else event.other
 
     @property
     def _was_promoted(self) -> bool:

@@ -11,9 +11,17 @@ from typing import Final
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
 from hasim.analysis.diagnosis import NO_FENCING, Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
-from hasim.analysis.outage_search import OutageFinding, OutageSearch, compute_severity_key, format_inactive_key
+from hasim.analysis.outage_search import (
+    OutageFinding,
+    OutageSearch,
+    compute_severity_key,
+    find_config_errors,
+    format_error_key,
+    format_inactive_key,
+)
 from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
+from hasim.explain.impossible_roles import ImpossibleRole
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
 from hasim.pacemaker.service_availability import find_stopped_ids
@@ -58,6 +66,7 @@ class OutageReport:
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
     """Warnings from importing the configuration."""
+    config_errors: tuple[ImpossibleRole, ...] = ()
     assumptions: tuple[str, ...] = ()
     advisories: tuple[AvoidableInterruption, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)
@@ -202,6 +211,7 @@ def build_report(
         depth=trace_search.depth,
         unexpanded=trace_search.unexpanded,
         max_depth=search.max_depth,
+        config_errors=search.config_errors,
         advisories=tuple(advisories.values()),
         inactive_diagnosis=diagnose_inactive(search.initial_world, inactive, lang),
         unexplained=count - done,
@@ -214,10 +224,15 @@ def build_static_report(config: ImportedConfig, lang: str, baseline: frozenset[s
     names = tuple(outcome.service for outcome in table[0].outcomes) if table else ()
     accounted = {*names, *find_stopped_ids(config.cib, read_timestamp(config.cib))}
     inactive = tuple(name for name in map_service_primitives(config) if name not in accounted)
-    keys = (*map(format_inactive_key, inactive), *filter(None, map(_build_row_key, table)))
+    errors = find_config_errors(config.cib, read_timestamp(config.cib))
+    keys = (
+        *map(format_error_key, errors),
+        *map(format_inactive_key, inactive),
+        *filter(None, map(_build_row_key, table)),
+    )
     gaps = [translate("check.gap.import", lang, reason=reason) for reason in config.list_gaps(lang)]
     gaps += [] if names else [translate("check.gap.idle", lang)]
     result = apply_baseline(keys, (), tuple(gaps), baseline)
     if result.verdict is Verdict.PASS:
         result = replace(result, gaps=(translate("check.gap.static", lang),))
-    return OutageReport(config.nodes, names, inactive, table, result, keys, unexpanded=-1)
+    return OutageReport(config.nodes, names, inactive, table, result, keys, config_errors=errors, unexpanded=-1)

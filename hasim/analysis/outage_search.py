@@ -18,8 +18,11 @@ from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import CheckResult, apply_baseline
 from hasim.cib import Cib
+from hasim.explain.impossible_roles import ImpossibleRole, find_impossible_roles
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
+from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.service_availability import ServicePartKind, find_missing_members, find_unserved
 from hasim.pacemaker.settle import is_busy
 from hasim.pacemaker.world import MutableCluster, World
@@ -88,6 +91,8 @@ class OutageSearch:
         Services that are configured but not running, and therefore not analyzed.
     inactive_members : tuple of str
         Group members that are not running although the rest of their service is.
+    config_errors : tuple
+        Constraints that name a role which their resource cannot have. Each has ``describe(lang)``.
     fault_count : int
         The number of single faults.
 
@@ -113,6 +118,8 @@ class OutageSearch:
         self.trace_search = TraceSearch(self._runner)
         self.max_depth = 1
         self.inactive_members = find_missing_members(session.world, self.services)
+        cib = get_current_cib(session.world)
+        self.config_errors = find_config_errors(cib, int(session.world.now)) if cib is not None else ()
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self.fault_count = len(self._faults)
         self._failed_faults: set[Disturbance] = set()
@@ -169,9 +176,10 @@ class OutageSearch:
     def assess(self, lang: str = "en", baseline: Iterable[str] | None = None) -> CheckResult:
         """Return the verdict for the results so far.
 
-        The check fails if a service does not start or a single fault causes an outage. It is inconclusive until every
-        single fault has been simulated, and also if part of the configuration was lost on import, no service runs, the
-        cluster does not settle or differs from the scheduler's forecast for an unknown reason, or a worker fails.
+        The check fails for an entry of `config_errors`, a service that does not start, or an outage after one fault.
+        It is inconclusive until every single fault has been simulated. It is also inconclusive if part of the
+        configuration was lost on import, no service runs, the cluster does not settle or differs from the scheduler's
+        forecast for an unknown reason, or a worker fails.
 
         Parameters
         ----------
@@ -193,6 +201,7 @@ class OutageSearch:
         """
         findings = self.list_findings()
         required = (
+            *map(format_error_key, self.config_errors),
             *map(format_inactive_key, (*self.inactive, *self.inactive_members)),
             *(finding.key for finding in findings if finding.is_single_fault),
         )
@@ -297,6 +306,16 @@ class OutageSearch:
         """
         inputs = [*(step.input for step in self.session.history), *chain.from_iterable(trace.inputs)]
         return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
+
+
+def find_config_errors(cib: Cib, now: int) -> tuple[ImpossibleRole, ...]:
+    """Find the mistakes that need no simulation; `now` is in epoch seconds."""
+    return tuple(find_impossible_roles(unpack_cluster(cib, now)))
+
+
+def format_error_key(error: ImpossibleRole) -> str:
+    """Return the baseline key of a configuration error."""
+    return f"constraint:{error.constraint} {error.resource}=not-promotable"
 
 
 def format_inactive_key(name: str) -> str:

@@ -51,7 +51,7 @@ def _connect_to_dask(address: str) -> Iterator[Executor]:
         ) from None
     with ExitStack() as stack:
         try:
-            client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT, set_as_default=False))
+            client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT, set_as_default=False))  # type: ignore[no-untyped-call]
             client.wait_for_workers(1, timeout=DASK_TIMEOUT)
         except (OSError, ValueError) as error:
             raise CommandError(

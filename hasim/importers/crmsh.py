@@ -111,7 +111,7 @@ SUDO: Final = r"sudo[ \t]+(?:(?:-[A-Za-z]*[CDRTUghprtu]|--(?:user|group|host))[ 
 _CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(configure|cfg|conf)"
 _COMMAND: Final = re.compile(rf"^{_CRM}\s+", re.ASCII)
 _WRAPPER: Final = re.compile(
-    rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']"
+    rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|({_CRM}\s+)?show|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']?"
 )
 """Shell or crm syntax that surrounds statements."""
 _LOG_LINE: Final = re.compile(r"^(INFO|WARNING|ERROR|DEBUG):")

@@ -124,7 +124,8 @@ def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str
     if known is None:
         return ()
     running = {service.name: {part.id for part in service.parts} for service in services}
-    stopped = find_stopped_ids(known, int(world.now), world.timezone)
+    leaves = unpack_cached(known, int(world.now), world.timezone).leaves()
+    stopped = {leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED}
     missing: list[str] = []
     for element in (element for element in known.resources.children if element.id in running):
         members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")

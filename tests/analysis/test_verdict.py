@@ -158,7 +158,7 @@ def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]
 
 @pytest.mark.usefixtures("few_faults")
 def test_baseline_is_ascii_without_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    text = SAFE + "pcs constraint location app avoids b c\n"
+    text = SAFE + "pcs resource create never ocf:pacemaker:Dummy\npcs constraint location never avoids a b c\n"
     assert check(tmp_path, text, options=("--format", "json", "--lang", "ja")) == 1
     output = capsys.readouterr().out
     assert output.isascii()
@@ -225,3 +225,15 @@ def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
 def test_unreachable_node_is_the_cause_rather_than_a_score() -> None:
     text = "node a\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=3000\n" + APP
     assert "clients cannot reach" in diagnose(text, Disturbance("unplug", "a")).cause
+
+
+@pytest.mark.usefixtures("few_faults")
+def test_ineffective_colocation_is_the_first_finding(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    text = (
+        f"{SAFE}pcs resource create db ocf:pacemaker:Stateful promotable\n"
+        "pcs constraint colocation add master app with master db-clone INFINITY id=together\n"
+    )
+    assert check(tmp_path, text) == 1
+    assert "together" in capsys.readouterr().out.partition(" 1. ")[2].partition("\n\n")[0]
+    assert check(tmp_path, text, options=("--format", "json")) == 1
+    assert json.loads(capsys.readouterr().out)["findings"][0]["key"] == "constraint:together app=not-promotable"

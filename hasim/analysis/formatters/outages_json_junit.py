@@ -10,7 +10,7 @@ from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.formatters.outages_text import describe_events, describe_outcome
 from hasim.analysis.outage_report import OutageReport
-from hasim.analysis.outage_search import format_inactive_key
+from hasim.analysis.outage_search import format_error_key, format_inactive_key
 from hasim.analysis.verdict import CheckResult
 from hasim.cib import Element
 from hasim.cib.xml import write_xml
@@ -19,6 +19,11 @@ from hasim.i18n import translate
 
 def format_json(report: OutageReport, lang: str) -> str:
     """Format the complete report. The output can serve as a baseline, through its ``accepted`` list."""
+    blank = {"events": [], "outcome": [], "prevention": "", "alike": "", "like": []}
+    errors = [
+        {"key": format_error_key(error), "services": sorted(error.related), "why": error.describe(lang), **blank}
+        for error in report.config_errors
+    ]
     findings = [
         {
             "key": entry.finding.key,
@@ -41,7 +46,7 @@ def format_json(report: OutageReport, lang: str) -> str:
         "silent_helps": report.inactive_diagnosis.prevention,
         "remarks": report.warnings,
         "table": [_serialize_row(row, lang) for row in report.table],
-        "findings": findings,
+        "findings": [*errors, *findings],
         "costs": [
             {"key": entry.key, "text": entry.describe(lang), "instead": entry.command} for entry in report.advisories
         ],
@@ -88,6 +93,9 @@ def format_junit(report: OutageReport, lang: str) -> str:
     """Format one test case per single fault and service, and one per sequence."""
     failures = report.result.failures
     cases = []
+    for error in report.config_errors:
+        failure = error.describe(lang) if format_error_key(error) in failures else ""
+        cases.append(build_testcase("configuration", error.constraint, failure, ""))
     for name in report.inactive:
         failure = (
             describe_outcome(ServiceOutcome(name, ServiceVerdict.DOWN), lang)

@@ -53,6 +53,7 @@ def _format_bullets(items: Sequence[str]) -> list[str]:
 
 def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[tuple[list[str], list[str]]]:
     """Yield the paragraphs and saved files of each root cause. Advisories precede outages that need several events."""
+    yield from (([error.describe(lang)], []) for error in report.config_errors)
     if report.inactive:
         diagnosis = report.inactive_diagnosis
         parts = (("check.why", diagnosis.cause), ("check.helps", diagnosis.prevention))

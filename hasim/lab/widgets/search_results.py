@@ -13,7 +13,7 @@ import ipywidgets as widgets
 from hasim.analysis import OutageFinding
 from hasim.analysis.failover_table import FailoverRow, group_rows
 from hasim.analysis.formatters.fault_matrix import describe_cell, describe_faults, describe_harmless
-from hasim.analysis.formatters.outages_text import describe_finding
+from hasim.analysis.formatters.outages_text import describe_finding, format_names
 from hasim.analysis.outage_report import ExplainedFinding
 from hasim.export.templating import render_table
 from hasim.i18n import translate
@@ -58,7 +58,9 @@ def _describe_verdict(search: BackgroundSearch, lang: str) -> tuple[str, ...]:
     result = analysis.assess(lang)
     if search.error:
         result = replace(result, gaps=(*result.gaps, translate("check.gap.error", lang)))
-    return result.describe(lang), *result.gaps
+    inactive = [*analysis.inactive, *analysis.inactive_members]
+    silent = translate("check.silent", lang, names=format_names(inactive, lang)) if inactive else ""
+    return result.describe(lang), *result.gaps, *(error.describe(lang) for error in analysis.config_errors), silent
 
 
 def render_finding(explained: ExplainedFinding, lang: str) -> str:
