@@ -1,12 +1,16 @@
 """Find and mask passwords and other secrets in a configuration.
 
 Agent metadata does not mark secret parameters. They are recognized by their name or by the form of their value, such
-as ``password=...`` in mount options, credentials in a URL, or a private key.
+as ``password=...`` in mount options, credentials in a URL, or the arguments of a command line. Sessions go further
+and keep only the values that the simulation reads; see `hasim.session.masking`.
+
+All patterns run in linear time, because the input is untrusted.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Final
 
 from hasim.cib.document import Cib
@@ -14,6 +18,8 @@ from hasim.cib.element import Element
 from hasim.cib.xml import COMMENT
 
 MASK: Final = "********"
+
+Span = tuple[int, int]
 
 _NAMED: Final = re.compile(
     r"passw|passphrase|passcode|secret|credential|community|token|kennwort|パスワード|暗証"
@@ -29,27 +35,68 @@ _FUNCTIONAL: Final = re.compile(r"pcmk_|#|(fail-count|last-failure|master)-.*=[+
 """Attributes that Pacemaker itself reads, as ``name=value``. Their names may contain those of nodes and resources."""
 _NUMBER: Final = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
 """The value of a ``key`` that only distinguishes nodes, such as the key of a disk reservation."""
+_MASKED: Final = re.compile(r"(\*{8}|REDACTED)\d*")
 
-_ASSIGNED: Final = re.compile(r"([\w.-]+)\s*[=:]\s*|(?<!\S)--?([\w-]+)\s+")
-_WORTH: Final = re.compile(r"""\\?"[^"]*"|'[^']*'|(?:(?![;&][\w.-]+=)[^\s,"'])+""")
+_NAME: Final = re.compile(r"(?<![\w.-])([\w.-]++)\"?\s*+[=:]\s*+|(?<!\S)--?([\w-]++)[ \t]++(?!-)")
+_QUOTED: Final = r"""\\?"(?P<double>[^"]*?)\\?"|'(?P<single>[^']*+)'"""
+_ASSIGNED_VALUE: Final = re.compile(rf"""{_QUOTED}|(?P<bare>(?:(?![;&]{{1,2}}(?:[\w.-]+=|\s|$))[^\s,"'])+)""")
 """A value up to its end: a blank, a comma, or a semicolon before the next name."""
-_LOOKS: Final = tuple(
-    (re.compile(pattern), rf"\g<1>{MASK}")
+_ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
+_SECRET_FORMS: Final = tuple(
+    re.compile(pattern)
     for pattern in (
-        r"(://[^\s/:@]*:)[^\s\"']+(?=@)",
-        r"(\b(?:[Bb]earer|[Bb]asic)\s+)[\w.~+/=-]+",
-        r"((?:^|\s)(?:-u|--user)[ =]?[^\s:=]+:)\S+",
-        r"((?:^|\s)-U\s*[^\s%]+%)\S+",
-        r"(\bsshpass\s+-p\s*)\S+",
-        r"(://hooks\.[\w.-]+/)\S+",
-        r"()-----BEGIN [\s\S]+",
-        r"()\b(?:(?:AKIA|ASIA)[0-9A-Z]{16}|gh[pousr]_\w{20,}|github_pat_\w+|glpat-[\w-]+|xox\w-[\w-]+|eyJ[\w-]+\.[\w.-]+)",
+        r"://[^\s/:@]*+:(?P<bare>[^\s\"']{1,200})@",
+        r"://(?P<bare>[^\s/:@\"']{16,}+)@",
+        r"(?<![^\s\"'=:,(])[\w$#]++/(?P<bare>[^\s\"'/@]++)@(?:\w|//)",  # Oracle: user/password@service
+        r"(?<![^\s\"'=,(])[\w.-]++:(?P<bare>[^\s\"'/@:]++)@\w",
+        r"\b(?:sqlplus|rman|expdp|impdp|dgmgrl)(?: ++(?:-\w++|target)){0,4} ++[\"']?\w++/(?P<bare>[^\s\"'@]++)",
+        r"\b(?:[Bb]earer|[Bb]asic)\s++(?P<bare>[\w.~+/=-]++)",
+        r"(?<![^\s\"'])(?:-u|--user)[ =]?[\"']?[^\s:=\"']++:(?P<bare>[^\s\"']++)",
+        r"(?<![^\s\"'])-U\s*+[^\s%\"']++%(?P<bare>[^\s\"']++)",
+        rf"(?i)\bidentified by\s++{_ARGUMENT}",
+        rf"\becho ++(?:-n ++)?{_ARGUMENT} *+\| *+(?:sudo ++)?passwd\b",
+        r"\becho ++[\"']?[\w.-]++:(?P<bare>[^\s\"'|]++)[\"']? *+\| *+(?:sudo ++)?chpasswd\b",
+        r"://hooks\.[\w.-]++/(?P<bare>[^\s\"']++)",
+        r"(?P<bare>-----BEGIN [\s\S]+?(?:-----END [A-Z ]++-----|\Z))",
+        r"(?<![\w-])(?P<bare>(?:AKIA|ASIA)[0-9A-Z]{16}|gh[pousr]_\w{20,}|(?:github_pat_|glpat-|xox\w-)[\w-]+)",
+        r"(?<![\w-])(?P<bare>eyJ[\w-]++\.[\w.-]+)",
     )
 )
-_DRAWN: Final = re.compile(r"(?=.*[a-z])(?=.*[A-Z])(?=(?:.*?[A-Za-z]\d){3})(?!/)[\w+/=~-]{20,}", re.ASCII)
-"""A long mix of lowercase letters, uppercase letters and digits, which is probably a generated secret."""
-_TEXTS: Final = ("value", "options", "run-command", "path", "exit-reason")
+_NAMED_FORMS: Final = tuple(
+    re.compile(pattern)
+    for pattern in (
+        rf"""\bname=\\?["'](?P<name>[\w.-]++)\\?["']\s++value={_ARGUMENT}""",
+        (
+            rf"(?<!\S)(?:-[np]|--name|--set-parameter)[ =]++(?P<name>\w[\w.-]*+)\s(?:[^\n;|&]{{0,100}}?\s)?"
+            rf"(?:-[vU]|--update|--parameter-value)[ =]++{_ARGUMENT}"
+        ),
+        rf"(?<!\S)set ++(?P<name>[\w.-]++) ++{_ARGUMENT}",
+    )
+)
+"""The ways in which XML and the cluster tools give a name and its value separately."""
+_PASSWORD_OPTIONS: Final = tuple(
+    (re.compile(programs), options)
+    for programs, options in (
+        (r"mysql(?!d)\w*|mariadb[\w-]*", "p"),
+        (r"ipmi\w*", "Ppky"),
+        (r"sshpass|fence_\w+|useradd|usermod|auth|login", "p"),
+        (r"ldap\w+", "w"),
+        (r"(redis|valkey)-cli", "a"),
+        (r"snmp\w+", "cAX"),
+    )
+)
+"""Programs and subcommands, with the short options that take a password."""
+_COMMAND: Final = re.compile(r"""(?:(?!=["'-])[^\n;|&])+""")
+"""One command in a script or in the value of a parameter."""
+_WORD: Final = re.compile(r"""[^\s"']++""")
+_OPTION_VALUE: Final = re.compile(rf"[ \t]*+{_ARGUMENT}")
+_OPTION: Final = re.compile(r"(?<!\S)--?(?!inf(inity)?\b|[UL] \S++$)[a-z]", re.IGNORECASE)
+"""The start of an option, except for a negative score and the label or UUID of a file system."""
+_COMMAND_PARAMETER: Final = re.compile(r"cmd|command|script|args|opts|options")
+_TEXTS: Final = ("value", "path", "options", "run-command")
 """XML attributes that hold free text."""
+_RULE_ATTRIBUTES: Final = ("attribute", "score-attribute", "node-attribute")
+"""XML attributes in which constraints and rules name the node attribute that they refer to."""
 
 
 def is_secret(name: str) -> bool:
@@ -62,38 +109,165 @@ def is_secret(name: str) -> bool:
     return _NAMED.search(plain) is not None and _ABOUT.search(plain) is None
 
 
+def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
+    """Find the secrets in free text, a command line or a script.
+
+    Parameters
+    ----------
+    text : str
+        The text to search.
+    programs : collection of str, optional
+        Programs whose options ``-p`` and ``-P`` are harmless. For any other program, they are assumed to take a
+        password.
+
+    Returns
+    -------
+    list of (int, int)
+        The start and end of each secret, without its quotes, in order and without overlaps.
+
+    Examples
+    --------
+    >>> find_secrets("mkdir -p /x; mysql -phunter2", ["mkdir"])
+    [(21, 28)]
+    """
+    named = (match for form in _NAMED_FORMS for match in form.finditer(text) if is_secret(match["name"]))
+    formed = (match for form in _SECRET_FORMS for match in form.finditer(text))
+    matches = (*_iter_assigned_secrets(text), *_iter_password_options(text, programs), *named, *formed)
+    spans: list[Span] = []
+    for start, end in sorted(match.span(match.lastgroup or 0) for match in matches):
+        if spans and start < spans[-1][1]:
+            spans[-1] = spans[-1][0], max(end, spans[-1][1])
+        elif start < end and not is_masked(text[start:end]):
+            spans.append((start, end))
+    return spans
+
+
+def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
+    """Yield the values in ``password=X``, ``password: X`` and ``--password X``."""
+    position = 0
+    while match := _NAME.search(text, position):
+        name, position = match[1] or match[2], match.end()
+        value = _ASSIGNED_VALUE.match(text, position) if is_secret(name) else None
+        if value is not None and not _is_harmless(name, value[value.lastgroup or 0]):
+            position = value.end()
+            yield value
+
+
+def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.Match[str]]:
+    """Yield the values of short options such as ``-pX`` and ``-P X``."""
+    for command in _COMMAND.finditer(text):
+        options, has_client, position = "pP", False, 0
+        for word in _WORD.finditer(text, command.start(), command.end()):
+            name = word[0].rpartition("/")[2]
+            if word.start() < position:
+                continue
+            if word[0][0] == "-":
+                takes_password = len(word[0]) > 1 and word[0][1] in options
+                if takes_password and (value := _OPTION_VALUE.match(text, word.start() + 2)):
+                    position = value.end()
+                    yield value
+            elif known := next((letters for client, letters in _PASSWORD_OPTIONS if client.fullmatch(name)), ""):
+                options, has_client = known, True
+            elif name in programs and not has_client:
+                options = ""
+
+
+def replace_spans(text: str, spans: Iterable[Span], replace: Callable[[str], str]) -> str:
+    """Replace each of the ordered, disjoint spans by the result of calling `replace` on its text."""
+    parts, position = [], 0
+    for start, end in spans:
+        parts += [text[position:start], replace(text[start:end])]
+        position = end
+    return "".join(parts) + text[position:]
+
+
 def mask_text(text: str) -> str:
-    """`text` with its secrets masked: the values of secret names in it, and whatever has the form of a secret.
+    """Replace everything that `find_secrets` finds with asterisks.
 
     >>> mask_text("username=b,password=c,ro"), mask_text("https://me:mine@host/x")
     ('username=b,password=********,ro', 'https://me:********@host/x')
     """
-    parts, position = [], 0
-    for match in _ASSIGNED.finditer(text):
-        value = _WORTH.match(text, match.end())
-        name = match[1] or match[2]
-        if match.start() >= position and value is not None and is_secret(name) and not _is_harmless(name, value[0]):
-            parts += [text[position : match.end()], MASK]
-            position = value.end()
-    masked = "".join(parts) + text[position:]
-    for pattern, mask in _LOOKS:
-        masked = pattern.sub(mask, masked)
-    return masked
+    return replace_spans(text, find_secrets(text), lambda _: MASK)
+
+
+def is_masked(value: str) -> bool:
+    """Return whether a value is a placeholder for a secret."""
+    return _MASKED.fullmatch(value) is not None
 
 
 def _is_harmless(name: str, value: str) -> bool:
-    return value == MASK or (name == "key" and _NUMBER.fullmatch(value) is not None)
+    is_setting = name == "key" or (name.startswith("token") and len(value) <= 6)  # Corosync's token is a timeout.
+    return is_masked(value) or (is_setting and _NUMBER.fullmatch(value) is not None)
 
 
-def _mask_value(name: str, value: str) -> str:
-    """Mask the secrets in a parameter value."""
+def _is_generated(value: str) -> bool:
+    """Return whether a value is a long mix of lowercase letters, uppercase letters and digits."""
+    is_mixed = value not in (value.lower(), value.upper()) and len(re.findall(r"[A-Za-z]\d", value)) >= 3
+    return is_mixed and re.fullmatch(r"(?!/)[\w+/=~-]{20,}", value, re.ASCII) is not None
+
+
+def mask_value(name: str, value: str) -> str:
+    """Mask the secrets in the value of a parameter or attribute. A command line loses all its arguments.
+
+    >>> mask_value("monitor_cmd", "/usr/bin/check admin hunter2"), mask_value("extra", "-x hunter2")
+    ('/usr/bin/check ********', '********')
+    """
     if _FUNCTIONAL.match(f"{name}={value}") or _is_harmless(name, value):
         return value
-    if is_secret(name) or _DRAWN.fullmatch(value):
+    if is_secret(name) or _is_generated(value):
         return MASK
-    if name.endswith("_script") and re.search(r"\s", value):  # A command line may contain the password.
-        return MASK
+    words = value.split(maxsplit=1)
+    if _OPTION.search(value) or (len(words) > 1 and _COMMAND_PARAMETER.search(name)):
+        return f"{words[0]} {MASK}" if re.fullmatch(r"(?!-)[\w/.-]+", words[0]) else MASK
     return mask_text(value)
+
+
+def _mask_prose(text: str, known: Collection[str]) -> str:
+    """Mask the `known` secrets in a description or an exit reason, and all that follows a word such as "password"."""
+    text = mask_text(_WORD.sub(lambda word: MASK if word[0].strip(".,:;()[]") in known else word[0], text))
+    mention = next((word for word in re.finditer(r"[\w-]+", text) if is_secret(word[0])), None)
+    if mention is None or not text[mention.end() :].strip(" .:=*"):
+        return text
+    return f"{text[: mention.end()]} {MASK}"
+
+
+def list_rule_attributes(cib: Cib) -> set[str]:
+    """Return the names of the attributes and parameters that rules and constraints refer to."""
+    names = set()
+    for element in cib.configuration.walk():
+        names |= {element.get(name) or "" for name in _RULE_ATTRIBUTES}
+        if element.get("value-source") in ("param", "meta"):
+            names.add(element.get("value") or "")
+    return names - {""}
+
+
+def _list_secret_values(cib: Cib) -> set[str]:
+    values = set()
+    for pair in cib.root.walk():
+        if pair.tag == "nvpair":
+            name, value = pair.get("name") or "", pair.get("value") or ""
+            values |= {value} if is_secret(name) else {value[start:end] for start, end in find_secrets(value)}
+    return {value for value in values if len(value) >= 4}
+
+
+def rewrite_attributes(cib: Cib, rewrite: Callable[[Element, str, tuple[str, ...]], str]) -> tuple[Cib, list[str]]:
+    """Replace each XML attribute by ``rewrite(element, attribute, ancestor tags)``, and drop comments and text.
+
+    Return the new CIB and the ids of the elements whose attributes changed.
+    """
+    changed_ids: list[str] = []
+
+    def visit(element: Element, ancestors: tuple[str, ...]) -> Element:
+        path = (*ancestors, element.tag)
+        children = tuple(visit(child, path) for child in element.children if child.tag != COMMENT)
+        attributes = {name: rewrite(element, name, ancestors) for name in element.attributes}
+        if attributes != element.attributes:
+            changed_ids.append(element.id or element.tag)
+        elif not element.text and list(map(id, children)) == list(map(id, element.children)):
+            return element
+        return Element(element.tag, attributes, children)
+
+    return Cib(visit(cib.root, ())), changed_ids
 
 
 def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
@@ -101,36 +275,19 @@ def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
 
     Values that affect placement are kept: scores, utilization, and attributes that constraints refer to.
     """
-    masked_ids: list[str] = []
-    referenced = {node.get(name) for node in cib.configuration.walk() for name in _JUDGING}
+    referenced, known = list_rule_attributes(cib), _list_secret_values(cib)
 
-    def hide(element: Element, parent: str) -> Element:
-        children = tuple(hide(child, element.tag) for child in element.children if child.tag != COMMENT)
-        changes: dict[str, str] = {}
-        if element.tag != "expression" and parent != "utilization":
-            changes = {
-                name: new for name, old in element.attributes.items() if (new := show(element, name, old)) != old
-            }
-        if changes:
-            masked_ids.append(element.id or element.tag)
-            element = element.with_attributes(changes)
-        same = len(children) == len(element.children) and all(map(_is, children, element.children))
-        return element if same else element.with_children(children)
-
-    def show(element: Element, attribute: str, value: str) -> str:
-        name = element.get("name") or ""
-        if attribute == "description":
-            return MASK if any(map(is_secret, re.findall(r"[\w-]+", value))) else mask_text(value)
+    def mask(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
+        value, name = element.attributes[attribute], element.get("name") or ""
+        if attribute == "description" and any(map(is_secret, re.findall(r"[\w-]+", value))):
+            return MASK
+        if attribute in ("description", "exit-reason"):
+            return _mask_prose(value, known)
+        if element.tag == "expression" or "utilization" in ancestors:
+            return value
         if attribute == "value" and element.tag == "nvpair":
-            return value if name in referenced else _mask_value(name, value)
-        return mask_text(value) if attribute in _TEXTS else value
+            return value if name in referenced else mask_value(name, value)
+        return mask_value(attribute, value) if attribute in _TEXTS else value
 
-    return Cib(hide(cib.root, "")), tuple(masked_ids)
-
-
-_JUDGING: Final = ("attribute", "score-attribute", "node-attribute")
-"""XML attributes in which constraints and rules name the node attribute that they refer to."""
-
-
-def _is(first: Element, second: Element) -> bool:
-    return first is second
+    masked, ids = rewrite_attributes(cib, mask)
+    return masked, tuple(ids)

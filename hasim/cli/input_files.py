@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+import warnings
 from typing import TYPE_CHECKING
 
 from hasim.cli.arguments import CommandParser
@@ -35,13 +36,17 @@ def add_session_argument(parser: CommandParser) -> None:
 
 
 def load_session(source: str) -> Session:
-    """Replay a session file or share link, showing progress."""
+    """Replay a session file or share link for an export, showing progress and masking typed passwords."""
     with report_read_errors(source, SessionError, ValueError):
         text = read_session_text(source)
         with show_progress("Replaying") as progress:
             session = Session.loads(text, progress)
-    warn_about_mismatch(source, session)
-    return session
+        warn_about_mismatch(source, session)
+        with warnings.catch_warnings(record=True, action="always", category=UserWarning) as caught:
+            masked = session.mask_secrets()
+    for warning in caught:
+        print_error(f"{source}: {warning.message}")
+    return masked
 
 
 def read_session_text(source: str) -> str:

@@ -70,7 +70,8 @@ def render_report(
 ) -> str:
     """Render a session as an HTML page.
 
-    The page lists every input with its output and events, and plots the placement whenever it has changed.
+    The page lists every input with its output and events, and plots the placement whenever it has changed. Typed
+    passwords are replaced; see `Session.mask_secrets`.
 
     Parameters
     ----------
@@ -96,6 +97,7 @@ def render_report(
     >>> "[root@node1 ~]# hostname" in render_report(session)
     True
     """
+    session = session.mask_secrets()
     lang = lang or session.lang
     timeline = session.timeline()
     headers = [translate(f"report.column.{name}", lang) for name in _PREDICTION_COLUMNS]

@@ -18,7 +18,6 @@ from hasim.cib.xml import COMMENT
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
-from hasim.importers.cib_xml import recompute_digests
 from hasim.importers.corosync_conf import import_corosync_conf, iter_setting_notes, iter_stack_notes, list_named_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference, format_differences
@@ -43,7 +42,9 @@ from hasim.importers.scheduler_forecast import (
 )
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
+from hasim.session.digests import recompute_digests
 from hasim.session.inputs import INCOMPLETE_KEY
+from hasim.session.masking import strip_cib
 from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, is_host_name, list_members
 from hasim.session.scenarios.sbd import validate_sbd_variables
 from hasim.tools.crmsh.formatter.configuration import format_configuration
@@ -423,6 +424,8 @@ def _validate_config(config_format: ConfigFormat, cib: Cib, notes: list[ImportNo
         mode_notes = [*static, *iter_status_notes(cib, live=False)]
         cib = _ensure_schedulable(cib)
     else:
+        if unread := strip_cib(cib.with_section(cib.status.with_children(())))[1]:
+            notes.append(ImportNote("unread", "id", unread))
         mode_notes = list(iter_live_notes(cib))
     return ImportedConfig(config_format, mode, cib, dialect, (*mode_notes, *iter_common_notes(cib), *notes), sanitized)
 

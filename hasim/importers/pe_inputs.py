@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from hasim.cib import Cib, Unsupported
@@ -12,13 +12,14 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.importers.config import parse_config
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.scheduler_forecast import SchedulerForecast
+from hasim.session.masking import strip_cib
 
 _INPUT: Final = re.compile(r"(^|[/\\-])pe-(input|warn|error)-(\d+)(\.xml)?(\.bz2|\.gz)?$")
 
 
 @dataclass(frozen=True, slots=True)
 class RecordedTransition:
-    """One scheduler input, with passwords masked, and the transition computed from it.
+    """One scheduler input, masked by `strip_cib`, and the transition computed from it.
 
     `node` is the DC ("" if unknown), and `now` the time in seconds since the epoch.
     """
@@ -55,11 +56,12 @@ def read_incident(
     sources = list(files)
     transitions: dict[bytes, RecordedTransition] = {}
     skipped: list[tuple[str, str]] = []
+    mask_numbers: dict[str, int] = {}
     for number, (name, read) in enumerate(sources, 1):
         try:
             data = read()
             if data not in transitions:
-                transitions[data] = _read_transition(name, data)
+                transitions[data] = _read_transition(name, data, mask_numbers)
         except ConfigImportError as error:
             skipped.append((name, error.describe(lang)))
         except (OSError, Unsupported) as error:
@@ -69,8 +71,9 @@ def read_incident(
     return RecordedIncident(_sort_transitions(list(transitions.values())), tuple(skipped))
 
 
-def _read_transition(name: str, data: bytes) -> RecordedTransition:
+def _read_transition(name: str, data: bytes, mask_numbers: dict[str, int]) -> RecordedTransition:
     config = parse_config(data)
+    config = replace(config, cib=strip_cib(config.cib, mask_numbers)[0])
     dc_id = config.cib.root.get("dc-uuid")
     node = next((element.get("uname") or "" for element in config.cib.nodes.all("node") if element.id == dc_id), "")
     return RecordedTransition(name, node, read_timestamp(config.cib), config.cib, config.forecast())

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim import __version__
 from hasim.cib import Cib
-from hasim.cib.secrets import mask_cib, mask_text
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import display_text
@@ -39,6 +38,7 @@ from hasim.session.inputs import (
     parse_input,
     parse_session_file,
 )
+from hasim.session.masking import mask_header, mask_inputs
 from hasim.session.scenarios import build_initial_world
 from hasim.session.share_link import decode_link, encode_link
 from hasim.session.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
@@ -292,7 +292,7 @@ class Session(VerbMixin):
         return session
 
     def _initialize(self, header: Mapping[str, Any]) -> None:
-        self.header = _mask_secrets(header)
+        self.header = mask_header(header)
         self.name = ""
         self._scenario_world = build_initial_world(self.header)
         self._setup_steps = run_setup_steps(self._scenario_world, self.header)
@@ -1120,8 +1120,57 @@ class Session(VerbMixin):
                     progress(count, len(rows))
         return session
 
+    def mask_secrets(self) -> Session:
+        """Return an equivalent session without the passwords that were typed into it.
+
+        Links, reports and films are made from this session. Passwords are recognized by their context, such as
+        ``password=X``, ``mysql -pX`` or ``user/X@db``. A replay verifies that every input has the same exit status,
+        events and placement.
+
+        Returns
+        -------
+        Session
+            A new session, or this one if it contains no secrets.
+
+        Raises
+        ------
+        SessionError
+            If the outcome depends on too many values that look like passwords.
+
+        Warns
+        -----
+        UserWarning
+            If a value is kept because the outcome depends on it.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.run("node1", "mysql -u root -phunter2")
+        >>> session.mask_secrets().history[0].input.action.line
+        'mysql -u root -pREDACTED1'
+        """
+        header = mask_header(self.header, for_export=True)
+        inputs = [step.input.to_json() for step in self._steps]
+        replays: list[Session] = []
+
+        def is_equivalent(rows: list[Any]) -> bool:
+            replay = self.from_header(header)
+            for row, step in zip(rows, self._steps, strict=True):
+                replay.apply(row)
+                if _summarize_outcome(replay._steps[-1]) != _summarize_outcome(step):
+                    return False
+            replays.append(replay)
+            return True
+
+        masked = mask_inputs(inputs, is_equivalent)
+        if (header, masked) == (self.header, inputs):
+            return self
+        if not replays and not is_equivalent(masked):
+            raise SessionError("its configuration depends on a value that looks like a password")
+        return replays[-1]
+
     def to_link(self) -> str:
-        """Encode the session for a URL or an email.
+        """Encode the session for a URL or an email, without the secrets that `mask_secrets` finds.
 
         Returns
         -------
@@ -1138,7 +1187,7 @@ class Session(VerbMixin):
         >>> Session.from_link(Session("bare").to_link()).scenario
         'bare'
         """
-        return encode_link(self.dumps())
+        return encode_link(self.mask_secrets().dumps())
 
     @classmethod
     def from_link(cls, text: str) -> Session:
@@ -1518,14 +1567,7 @@ def _require_subject(world: World, name: str, node: str | None, lang: str) -> Ci
     return copy
 
 
-def _mask_secrets(header: Mapping[str, Any]) -> dict[str, Any]:
-    """Mask the passwords in the ``cib`` and ``configure`` of an imported cluster."""
-    result = dict(header)
-    if result.get("scenario") != "own":
-        return result  # the simulated fence devices of other scenarios check their passwords
-    if isinstance(result.get("cib"), str):
-        cib, has_secrets = mask_cib(Cib.parse(result["cib"]))
-        result |= {"cib": cib.text()} if has_secrets else {}
-    if isinstance(result.get("configure"), str):
-        result["configure"] = mask_text(result["configure"])
-    return result
+def _summarize_outcome(step: Step) -> object:
+    """Return what a masked replay must reproduce: the exit status, the time, the events and the placement."""
+    events = [(record.time, record.node, record.kind) for record in step.records]
+    return step.result.exit, step.world.time, events, cluster_status.find_running(step.world)

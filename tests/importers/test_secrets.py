@@ -11,10 +11,11 @@ from hasim.cib.secrets import MASK, mask_cib
 from hasim.export.report import render_report
 from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config
-from hasim.importers.cib_xml import PLACEHOLDER_DIGEST, recompute_digests
 from hasim.importers.scheduler_forecast import forecast_transition
 from hasim.lab.widgets.config_upload import ConfigUpload, render_import_notes
 from hasim.session import Session
+from hasim.session.digests import PLACEHOLDER_DIGEST, recompute_digests
+from hasim.session.masking import strip_cib
 from hasim.session.share_link import decode_link
 from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive
@@ -116,10 +117,10 @@ def test_digests_hide_passwords_but_detect_changes() -> None:
     assert forecast_transition(running).actions == ()
     config = parse_config(running.text())
     assert forecast_transition(config.cib).actions == ()
-    output = set(re.findall(r'op-digest="(\w+)"', config.cib.text()))
+    output = set(re.findall(r'op-digest="(\w+)"', strip_cib(config.cib)[0].text()))
     assert output == set(re.findall(r'op-digest="(\w+)"', clean.text()))
     assert len(digests - output) >= 2
-    changed = parse_config(running.text().replace("eu-de", "eu-gb"))
+    changed = parse_config(running.text().replace('name="region" value="hunter2"', 'name="region" value="eu-gb"'))
     assert PLACEHOLDER_DIGEST in changed.cib.text()
     assert any("f" in line for line in forecast_transition(changed.cib).actions)
 

@@ -10,6 +10,7 @@ from functools import partial
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.cib.secrets import mask_value
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World, records
 from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib
@@ -186,4 +187,6 @@ def _caption_option(
     resources = (change.owner,) if prefix else ()
     if change.new is None:
         return make(f"{prefix}unset", resources=resources, values={"name": change.name})
-    return make(f"{prefix}set", resources=resources, values={"name": change.name, "value": change.new})
+    return make(
+        f"{prefix}set", resources=resources, values={"name": change.name, "value": mask_value(change.name, change.new)}
+    )

@@ -1,0 +1,212 @@
+"""No secret in a configuration or a typed command reaches an export, and the export replays in the same way."""
+
+from __future__ import annotations
+
+import bz2
+import re
+from pathlib import Path
+
+import pytest
+
+import hasim
+from hasim import Session
+from hasim.cib import Cib
+from hasim.cib.secrets import MASK, find_secrets
+from hasim.cli import main
+from hasim.importers import parse_config
+from hasim.importers.scheduler_forecast import forecast_transition, simulate_startup
+from hasim.session.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib
+from hasim.session.share_link import decode_link
+from tests.support import list_recordings
+from tests.support.cib_xml import cib, primitive
+
+COMMAND_LINES = [
+    "mysql -u root -pCANARY -e 'select 1'",
+    "mysql --password=CANARY",
+    "/usr/bin/mysqldump -p'CANARY and CANARY'",
+    "ipmitool -I lanplus -U admin -P CANARY chassis status",
+    "ssh node2 ipmitool -PCANARY",
+    "sqlplus u/CANARY@db",
+    "sqlplus -s system/CANARY",
+    "check-db u/CANARY@//db:1521/x",
+    "isql -U sa -P CANARY",
+    "curl -u me:CANARY http://localhost/",
+    "curl https://me:CANARY@localhost/",
+    "curl 'http://localhost/?token=CANARY'",
+    "app me:CANARY@tcp",
+    "ldapsearch -w CANARY",
+    "redis-cli -a CANARY ping",
+    "snmpget -c CANARY host",
+    "smbclient -U me%CANARY //nas/x",
+    "PGPASSWORD=CANARY psql",
+    "echo CANARY | passwd --stdin hacluster",
+    "echo 'hacluster:CANARY' | chpasswd",
+    "pcs host auth node1 -u hacluster -p CANARY",
+    "crm_resource -r db -p password -v CANARY",
+    "crm resource param db set passwd CANARY",
+    "crm configure primitive x anything params cmdline_options='-u me -pCANARY'",
+    """cibadmin -M -X '<nvpair id="x" name="passwd" value="CANARY"/>'""",
+    """echo '{"password": "CANARY"}'""",
+]
+
+
+def build_attributes(name: str, value: str, tag: str = "instance_attributes", *, owner: str) -> str:
+    return f'<{tag} id="{owner}-{tag}"><nvpair id="{owner}-{tag}-1" name="{name}" value="{value}"/></{tag}>'
+
+
+def build_cib() -> str:
+    """Return a running cluster's CIB with a canary in every place that can hold text."""
+    parameters = {
+        "login": "CANARY",
+        "binfile": "/usr/bin/mysql -pCANARY",
+        "config": "/etc/db.conf CANARY",
+        "cmdline_options": "-x CANARY",
+        "user": "u/CANARY@db",
+        "url": "https://example.org/CANARY",
+        "passwd": "CANARY",
+    }
+    operation = f'<op id="op" name="monitor" interval="10s">{build_attributes("x", "CANARY", owner="op")}</op>'
+    resources = (
+        primitive("db", "ocf:acme:db", **parameters)
+        + primitive("vip", "ocf:heartbeat:IPaddr2", ip="10.0.0.5", cidr_netmask="24", arp_sender="CANARY")
+        + primitive("fence", "stonith:fence_ipmilan", ip="10.0.0.9", username="CANARY", pcmk_host_list="n1 n2")
+        + f'<template id="t" class="ocf" provider="acme" type="t">{build_attributes("x", "CANARY", owner="t")}</template>'
+        + f'<group id="g" description="CANARY"><!-- CANARY -->{build_attributes("x", "CANARY", owner="g")}'
+        + f'<primitive id="p" template="t" description="ask CANARY"><operations>{operation}</operations>'
+        + build_attributes("note", "ipmitool -P CANARY", "meta_attributes", owner="p")
+        + "CANARY</primitive></group>"
+    )
+    alert = (
+        f'<alerts><alert id="a" path="/bin/true -t CANARY">{build_attributes("x", "CANARY", owner="a")}'
+        '<recipient id="r" value="https://example.org/CANARY"/></alert></alerts>'
+    )
+    node = f'<node id="1" uname="n1" description="CANARY">{build_attributes("bmc", "admin CANARY", owner="n")}</node>'
+    text = re.sub(r"<nodes>.*</nodes>", f'<nodes>{node}<node id="2" uname="n2"/></nodes>', cib(resources), flags=re.S)
+    text = simulate_startup(Cib.parse(text.replace("</configuration>", f"{alert}</configuration>"))).text()
+    assert 'exit-reason=""' in text
+    return text.replace('exit-reason=""', 'exit-reason="CANARY was refused by mysql -pCANARY"')
+
+
+def export(session: Session, folder: Path) -> dict[str, str]:
+    session.save(folder / "s.jsonl")
+    assert 0 == main(["report", str(folder / "s.jsonl")]) == main(["film", str(folder / "s.jsonl")])
+    files = {name: (folder / name).read_text(encoding="utf-8") for name in ("s.html", "s.svg")}
+    return {"link": decode_link(session.to_link()), **files}
+
+
+def list_leaks(texts: dict[str, str]) -> list[tuple[str, str]]:
+    return [(name, leak) for name, text in texts.items() for leak in re.findall(".{0,40}CANARY", text)]
+
+
+def test_no_export_contains_a_secret_of_the_cib(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    text = build_cib()
+    session = Session.from_config(text)
+    assert "10.0.0.5" in session.run("n1", "cibadmin -Q").stdout
+    session.standby("n1")
+    assert ["n2"] == session.running()["db"]
+    texts = export(session, tmp_path) | {"file": session.dumps(), "direct": Session("own", cib=text).dumps()}
+    changed = text.replace('name="login" value="CANARY"', 'name="login" value="CANARY2"')
+    for number, content in enumerate((text, changed)):
+        (tmp_path / f"pe-input-{number}.bz2").write_bytes(bz2.compress(content.encode()))
+    assert 0 == main(["incident", str(tmp_path), "-o", str(tmp_path / "i.html")])
+    assert 0 == main(["why", str(tmp_path / "pe-input-1.bz2"), "db"])
+    texts |= {"incident": (tmp_path / "i.html").read_text(encoding="utf-8"), "why": "".join(capsys.readouterr())}
+    assert "login" in texts["incident"]
+    assert [] == list_leaks(texts)
+
+
+def test_no_export_contains_a_typed_secret(tmp_path: Path) -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy params passwd=CANARY1")
+    session.settle()
+    session.run("node1", "crm resource param db set passwd CANARY2; mkdir -p /srv/data; echo CANARY2")
+    session.write("node1", "/root/check", "mysql -pCANARY3\n")
+    session.run("node1", "cat /root/check; crm configure show")
+    session.settle()
+    before = session.dumps()
+    texts = export(session, tmp_path)
+    assert [] == list_leaks(texts)
+    assert "mkdir -p /srv/data" in texts["link"]
+    replay = Session.from_link(session.to_link())
+    assert replay.replay_mismatch is None
+    assert [(record.time, record.kind) for record in session.records()] == [
+        (record.time, record.kind) for record in replay.records()
+    ]
+    assert before == session.dumps()
+
+
+@pytest.mark.parametrize("line", COMMAND_LINES)
+def test_password_in_a_command_line(line: str) -> None:
+    session = Session("bare")
+    session.run("node1", line)
+    assert "CANARY" not in decode_link(session.to_link())
+    value = line.replace("<", "&lt;").replace('"', "&quot;")
+    assert "CANARY" not in parse_config(cib(primitive("x", "ocf:acme:x", check=value))).cib.text()
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "mkdir -p /x && ss -p -l",
+        "crm_resource -r vip -p ip -v 10.0.0.1",
+        "pcs cluster config update totem token=5000",
+        "scp /etc/hosts root@node2:/etc/",
+        "grep password /etc/x",
+        "mysql -p -u root",
+    ],
+)
+def test_harmless_command_line(line: str) -> None:
+    assert [] == find_secrets(line, ["mkdir", "ss", "crm_resource"])
+
+
+def test_value_that_decides_the_outcome_is_kept() -> None:
+    session = Session("bare")
+    session.run("node1", "mysql -pCANARY; key=/etc/hosts; test -f $key")
+    with pytest.warns(UserWarning, match="input 1 keeps a value"):
+        assert "mysql -pREDACTED1; key=/etc/hosts;" in session.mask_secrets().dumps()
+
+
+def test_session_without_secrets_is_not_replayed() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure show")
+    assert session.mask_secrets() is session
+
+
+def test_changed_parameter_still_restarts_only_its_resource() -> None:
+    resources = "".join(primitive(name, "ocf:acme:x", login="old") for name in "ab")
+    text = simulate_startup(Cib.parse(cib(resources))).text()
+    changed = Cib.parse(re.sub(r'(id="b-login"[^>]*)"old"', r'\1"new"', text))
+    stripped, _ = strip_cib(changed)
+    assert 2 == stripped.text().count(MASK)
+    assert ["b"] == [row.resource for row in forecast_transition(stripped).summary.resources]
+    assert (stripped, ()) == strip_cib(stripped)
+
+
+def test_allow_list_has_every_parameter_that_the_simulation_reads() -> None:
+    # These are only displayed, or only tested for being empty, and usually hold command lines.
+    withheld = {"cmdline_options", "args", "options", "run_opts", "subject", "testregex", "user"}
+    withheld |= {"envfiles", "testurl", "use_ipv6"}
+    reads = re.compile(
+        r"(?:parameters(?:\(\w+\))?(?:\.get\(|\[)|get_(?:parameter|milliseconds)\(|list_parameter_values\(\s*\w+, )"
+        r"""((?:["']\w+["'](?:, (?=["']))?)+)"""
+    )
+    names = set()
+    for path in Path(hasim.__file__).parent.rglob("*.py"):
+        if "tools" not in path.relative_to(Path(hasim.__file__).parent).parts:
+            for match in reads.finditer(path.read_text(encoding="utf-8")):
+                found = re.findall(r"\w+", match[1])
+                names |= set(found[:1] if ".get(" in match[0] else found)
+    assert {"ip", "ipaddr", "host_list"} < names
+    assert set() == {name for name in names - WORD_PARAMETERS - LIST_PARAMETERS - withheld if "pcmk_" not in name}
+
+
+RECORDED = list_recordings("pacemaker-cts/xml", "*.xml")
+
+
+@pytest.mark.conformance
+@pytest.mark.skipif(not RECORDED, reason="Pacemaker's suite is absent")
+@pytest.mark.parametrize("path", RECORDED[::8], ids=lambda path: path.stem)
+def test_stripping_does_not_change_scheduling(path: Path) -> None:
+    given = Cib.parse(path.read_bytes())
+    before, after = forecast_transition(given), forecast_transition(strip_cib(given)[0])
+    assert (before.before, before.summary, before.after) == (after.before, after.summary, after.after)
