@@ -21,7 +21,10 @@ PLACEHOLDER_DIGEST: Final = "0" * 32
 def recompute_digests(before: Cib, after: Cib) -> Cib:
     """Update the digests in `after`, the masked copy of `before`, so that exactly the same ones match."""
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
-    operations = dict(_iter_operation_digests(old, new))
+    operations: dict[tuple[str, ...], str] = {}
+    for key, digest in _iter_operation_digests(old, new):
+        if key not in operations or digest != key[-1]:
+            operations[key] = digest
     devices = dict(_iter_device_digests(old, new))
 
     def renew(element: Element, node: str) -> Element:
@@ -48,7 +51,7 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
             before, after = _resolve_parameters(old_history, operation), _resolve_parameters(new_history, operation)
             if before is None or after is None:
                 continue
-            for name, options in _select_digest_options(operation).items():
+            for name, options in _list_digest_options(operation, before):
                 recorded = operation.other.get(name)
                 original, masked = (parameter_digest(values, **options) for values in (before, after))
                 if recorded is not None and original in (recorded, masked):
@@ -58,17 +61,26 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
                     )
 
 
-def _select_digest_options(operation: HistoryEntry) -> dict[str, dict[str, Any]]:
+def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:
     """Return the arguments that select the parameters of each digest."""
     recurring = {"recurring": operation.interval_ms > 0}
     fixed, private = (operation.other.get(name) for name in ("op-force-restart", "op-secure-params"))
     only, without = fixed.split() if fixed is not None else None, (private or "").split()
-    return dict(zip(DIGESTS, (recurring, {**recurring, "only": only}, {**recurring, "without": without}), strict=True))
+    fencer_only = [name for name in parameters if name.startswith("pcmk_")]
+    return [
+        ("op-digest", recurring),
+        ("op-restart-digest", {**recurring, "only": only}),
+        *(
+            ("op-secure-digest", {**timeout, "without": without + hidden})
+            for timeout in (recurring, {})
+            for hidden in ([], fencer_only)
+        ),
+    ]
 
 
 def _resolve_parameters(history: ResourceHistory, operation: HistoryEntry) -> dict[str, str] | None:
     """Return the current parameters of an operation, or None for a removed resource."""
-    if history.resource is None or history.resource.removed:
+    if history.resource is None or (history.resource.removed and history.resource.parent is None):
         return None
     return operation_parameters(history.resource, history.node, operation.operation, operation.interval_ms)
 
