@@ -27,11 +27,12 @@ from hasim.cib.value_parsing import parse_boolean
 from hasim.linux.programs.registry import list_programs
 from hasim.linux.shell.builtins import BUILTINS
 from hasim.pacemaker.agents.storage_prerequisites import FILES
+from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
 from hasim.session.digests import recompute_digests
 from hasim.session.inputs import SessionError
 
-LIST_PARAMETERS: Final = frozenset(
-    {"host_list", "hostlist", "hostname", "directory", "devices", "sbd_device", "adjust_master_score", "device"}
+LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
+    {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score"}
 )
 """Parameters that the simulation reads and that can consist of several words."""
 WORD_PARAMETERS: Final = FILES | frozenset(
@@ -39,7 +40,7 @@ WORD_PARAMETERS: Final = FILES | frozenset(
     ip ipaddr nic cidr_netmask netmask broadcast iflabel server addr port reconnect_interval statusurl httpd
     plug priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass
     name multiplier dampen attempts timeout failure_score pidfile state op_sleep fail_start_on email
-    active_value inactive_value interface bond
+    active_value inactive_value interface bond ping_maxfail
     startdelay stopdelay mondelay OCF_CHECK_LEVEL
     fstype force_clones force_unmount drbd_resource vgname volgrpname lvname vg_access_mode activation_mode tag
     fsid clientspec nfs_shared_infodir nfsv4_only wait_for_leasetime_on_stop source_host
