@@ -70,7 +70,7 @@ def build_cib() -> str:
         primitive("db", "ocf:acme:db", **parameters)
         + primitive("vip", "ocf:heartbeat:IPaddr2", ip="10.0.0.5", cidr_netmask="24", arp_sender="CANARY")
         + primitive("fence", "stonith:fence_ipmilan", ip="10.0.0.9", username="CANARY", pcmk_host_list="n1 n2")
-        + f'<template id="t" class="ocf" provider="acme" type="t">'
+        + '<template id="t" class="ocf" provider="acme" type="t">'
         + f"{build_attributes('x', 'CANARY', owner='t')}</template>"
         + f'<group id="g" description="CANARY"><!-- CANARY -->{build_attributes("x", "CANARY", owner="g")}'
         + f'<primitive id="p" template="t" description="ask CANARY"><operations>{operation}</operations>'
