@@ -4,20 +4,28 @@ from __future__ import annotations
 
 import time
 from argparse import Namespace
+from collections.abc import Mapping
 from contextlib import suppress
-from functools import lru_cache, partial
+from dataclasses import replace
 from pathlib import Path
 
 from rich.console import Console
 
-from hasim.cli.arguments import CommandParser
+from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     ExitStatus,
 )
-from hasim.course.grading.autograde import grade_session
-from hasim.course.grading.class_progress import SavedSessionFile, format_progress_table, summarize_progress
-from hasim.course.grading.submissions import find_submissions
-from hasim.host_files import read_text
+from hasim.course.exam import PRACTICE_EXAM
+from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.class_progress import (
+    LearnerProgress,
+    SavedSessionFile,
+    format_progress_table,
+    summarize_progress,
+)
+from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader, read_session_file
+from hasim.course.grading.submissions import LearnerSubmission, find_submissions
+from hasim.i18n import translate
 
 WATCH_INTERVAL = 15
 """Seconds between updates with ``--watch``."""
@@ -32,19 +40,27 @@ def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("folder", metavar="FOLDER", help="contains one folder of autosaved sessions per learner")
     parser.add_argument("--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until Ctrl-C")
+    parser.add_argument(
+        "--exam", metavar="NUMBER", type=int, default=PRACTICE_EXAM, help="the exam number (default: %(default)s)"
+    )
+    parser.add_argument(
+        "--seconds",
+        type=make_number_type(int),
+        default=CPU_SECONDS,
+        help="CPU time limit per session (default: %(default)s)",
+    )
     parser.add_language_option()
 
 
 def run(args: Namespace) -> ExitStatus:
     """Print the progress table once, or repeatedly with ``--watch``."""
-    grade = lru_cache(maxsize=1000)(partial(grade_session, ""))  # Replay a file only if it has changed.
+    grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds))
     with suppress(KeyboardInterrupt):
         while True:
+            submissions = find_submissions([args.folder], args.lang)
             rows = [
-                summarize_progress(
-                    submission.learner, list(map(_read_autosave, submission.files)), lambda file: grade(file.text)
-                )
-                for submission in find_submissions([args.folder], args.lang)
+                _summarize_submission(submission, grades, args.lang)
+                for submission, grades in zip(submissions, grader.grade_all(submissions), strict=True)
             ]
             if args.watch:
                 Console().clear()
@@ -55,5 +71,23 @@ def run(args: Namespace) -> ExitStatus:
     return ExitStatus.OK
 
 
-def _read_autosave(path: Path) -> SavedSessionFile:
-    return SavedSessionFile(path.name, time.time() - path.stat().st_mtime, read_text(str(path), cut=True))
+def _summarize_submission(
+    submission: LearnerSubmission, grades: Mapping[Path, SessionGrade], lang: str
+) -> LearnerProgress:
+    """Build a learner's row. Only the newest file is read here; the others were graded in subprocesses."""
+    files: dict[Path, SavedSessionFile] = {}
+    for path in submission.files:
+        with suppress(OSError):  # Its grade has the reason.
+            age = max(0, time.time() - path.stat().st_mtime)
+            files[path] = SavedSessionFile(path.name, age, grades.get(path, SessionGrade("")))
+    text = ""
+    if files:
+        with suppress(OSError):
+            text = read_session_file(min(files, key=lambda path: files[path].age))
+    unanswered = translate("grade.no-answer", lang)
+    problems = [
+        f"{path.name}: {grade.remark}" for path, grade in grades.items() if grade.remark not in ("", unanswered)
+    ]
+    return replace(
+        summarize_progress(submission.learner, files.values(), text), problems=(*submission.remarks, *problems)
+    )

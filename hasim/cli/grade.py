@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from argparse import Namespace
-from io import TextIOWrapper
 
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
@@ -12,7 +11,9 @@ from hasim.cli.console import (
     ExitStatus,
     print_error,
     show_progress,
+    use_utf8_output,
 )
+from hasim.cli.output_files import check_output
 from hasim.course import load_exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
@@ -47,6 +48,9 @@ def run(args: Namespace) -> ExitStatus:
     if not submissions:
         problem = "no session files (*.jsonl) there, and no folders of learners"
         raise CommandError(f"{args.folders[0]}: {problem}", ExitStatus.NO_INPUT)
+    sources = [str(path) for submission in submissions for path in submission.files]
+    if args.output:
+        check_output(args.output, sources)
     exam_tasks = [task.name for task in build_exam(options.exam)] if args.exam is not None else []
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
@@ -56,11 +60,10 @@ def run(args: Namespace) -> ExitStatus:
         print(summary, file=sys.stderr)
     if args.output:
         try:
-            write_text(args.output, text)
+            write_text(args.output, text, sources=sources)
             return ExitStatus.OK
         except OSError as error:
             print_error(f"{args.output}: {error.strerror or error}; the table follows")
-    if isinstance(sys.stdout, TextIOWrapper):
-        sys.stdout.reconfigure(encoding="utf-8")
+    use_utf8_output()
     print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
     return ExitStatus.CANNOT_WRITE if args.output else ExitStatus.OK

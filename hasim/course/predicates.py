@@ -123,9 +123,9 @@ def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
     return response.servers[0] if response.seen == OK else ""
 
 
-def get_site_node(session: Session) -> str:
+def get_site_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
     """Return the node that runs vip and httpd and serves the page, or ""."""
-    node = get_serving_node(session)
+    node = get_serving_node(session, address)
     return node if node and get_location(session, "vip") == get_location(session, "httpd") == node else ""
 
 
@@ -183,6 +183,6 @@ def are_all_online(session: Session) -> bool:
     return all(get_node_state(session, node) == "online" for node in session.nodes)
 
 
-def survives_node_loss(session: Session) -> bool:
+def survives_node_loss(session: Session, address: str = VIRTUAL_ADDRESS) -> bool:
     """Return whether the site is still served after any one node crashes."""
-    return all(get_site_node(simulate_crash(session, node)) for node in session.nodes)
+    return all(get_site_node(simulate_crash(session, node), address) for node in session.nodes)

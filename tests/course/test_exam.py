@@ -1,13 +1,15 @@
 """Exam variants are deterministic and solvable, and do not share solutions."""
 
+from collections import Counter
+
 import pytest
 
 from hasim.course import get_exercise
-from hasim.course.exam import PRACTICE_EXAM, build_exam, build_site, fencing, rolling_reboot
+from hasim.course.exam import PRACTICE_EXAM, build_exam, build_site, fencing, rolling_reboot, troubleshooting
 from hasim.course.exam.variants import choose_variant
 from hasim.session import Session, SessionError
-from tests.course.solutions.x_exam import build_cases
-from tests.support.exercise_cases import ExerciseCase, Inputs
+from tests.course.solutions.x_exam import build_cases, find_case, maintain_case
+from tests.support.exercise_cases import ExerciseCase, Inputs, typed
 
 NUMBERS = (7, 20260401)
 CASES = [(number, case) for number in NUMBERS for case in build_cases(number)]
@@ -89,6 +91,62 @@ def test_fake_fencing_and_service_changes_are_rejected() -> None:
     assert not done(
         PRACTICE_EXAM, "exam/protect", stop, f"pcs resource update {name} op stop timeout=10s on-fail=ignore"
     )
+
+
+def apply_blind_repairs(session: Session) -> None:
+    """Undo every fault that any exam number can inject, without looking at the cluster."""
+    scenarios = [rolling_reboot.choose_scenario(number) for number in range(200)]
+    patterns = " ".join(sorted({f"-e '/{scenario.typo.line.split()[0]}/d'" for scenario in scenarios}))
+    for node in session.nodes:
+        session.run(node, f"sed -i {patterns} /etc/httpd/conf/httpd.conf /etc/httpd/conf.d/*.conf; crm node online")
+    for line in sorted({scenario.ban.undo_command for scenario in scenarios}):
+        session.run("node1", line)
+    session.run("node1", "for r in web vip httpd; do crm resource start $r; done; crm resource cleanup web")
+    session.settle()
+
+
+@pytest.mark.parametrize("number", range(2, 10))
+def test_blind_repairs_do_not_solve_the_troubleshooting_task(number: int) -> None:
+    session = after(number, "exam/find", ())
+    apply_blind_repairs(session)
+    assert session.running()["httpd"]
+    assert not get_exercise("exam/find", number).evaluate(session).done
+
+
+@pytest.mark.parametrize("number", range(2, 5))
+def test_generic_fencing_and_maintenance_are_incomplete(number: int) -> None:
+    device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"
+    assert not done(number, "exam/protect", device, "crm configure property no-quorum-policy=stop stonith-enabled=true")
+    steps = tuple(step for step in maintain_case(number).right if "failure-timeout" not in step.get("run", ""))
+    result = get_exercise("exam/maintain", number).evaluate(after(number, "exam/maintain", steps))
+    assert [text.split()[0] for text, met in result.goals if not met] == ["failures"]
+
+
+def test_no_answer_fits_many_exam_numbers() -> None:
+    answers = [
+        (
+            (site := build_site.choose_site(number)).ip + site.home,
+            (causes := troubleshooting.choose_causes(number)).ip + causes.home,
+            fencing.choose_service(number).delay,
+            rolling_reboot.choose_scenario(number).minutes,
+        )
+        for number in range(2000)
+    ]
+    assert all(max(Counter(column).values()) < 0.06 * len(answers) for column in zip(*answers, strict=True))
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "sed -i /^ServerAdmin/d /etc/httpd/conf/httpd.conf /etc/httpd/conf.d/*.conf",
+        "crm configure delete web_location",
+        "crm configure primitive spare IPaddr2 params ip=192.168.0.245 cidr_netmask=24",
+    ],
+)
+def test_indiscriminate_changes_are_rejected(line: str) -> None:
+    node = troubleshooting.choose_causes(PRACTICE_EXAM).node
+    session = after(PRACTICE_EXAM, "exam/find", (*find_case(PRACTICE_EXAM).right, *typed(node, line)))
+    assert not get_exercise("exam/find").evaluate(session).done
 
 
 def test_any_number_gives_four_tasks() -> None:

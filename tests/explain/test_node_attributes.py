@@ -21,6 +21,7 @@ def configure(agent: str, rule: str) -> str:
         ("ocf:heartbeat:ethmonitor params interface=eth1", "ethmonitor-eth1", "1"),
         ("ocf:heartbeat:ovsmonitor params bond=b0 bridge=br multiplier=7", "ovsmonitor-b0", "7"),
         ("ocf:heartbeat:storage-mon params drives=/dev/sdb", "#health-watch", "green"),
+        ("ocf:heartbeat:SAPInstance params InstanceName=XY1_ERS01_ers IS_ERS=true", "runs_ers_XY1", "1"),
         ("ocf:pacemaker:HealthCPU", "#health-cpu", "green"),
         ("ocf:pacemaker:HealthIOWait", "#health-iowait", "green"),
         ("ocf:pacemaker:HealthSMART", "#health-smart", "green"),

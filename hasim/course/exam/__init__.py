@@ -1,6 +1,7 @@
 """The exam: four tasks whose details are derived from a number chosen by the teacher.
 
-Names, addresses, nodes and faults vary with the number, so solutions cannot be reused between exams.
+Names, addresses, nodes and faults vary with the number. Each task also requires a value that only its text states, so
+no fixed script solves it for every number.
 """
 
 from __future__ import annotations

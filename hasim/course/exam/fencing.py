@@ -6,11 +6,13 @@ from dataclasses import dataclass
 from itertools import permutations
 
 from hasim.cib import Element
+from hasim.cib.duration import parse_duration
 from hasim.course import predicates
 from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.i18n import Message
 from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.primitive_lookup import list_primitives, read_parameters
 from hasim.session import Session
 from hasim.session.sandbox import simulate
 
@@ -24,12 +26,16 @@ location home {name} 100: {home}
 
 @dataclass(frozen=True, slots=True)
 class FencingTaskParameters:
-    """The service, its stop duration in seconds, its preferred node, and the nodes in power outlet order."""
+    """The service, its stop duration in seconds, its preferred node, and the nodes in power outlet order.
+
+    `delay` is the required fencing delay in seconds.
+    """
 
     name: str
     sleep: int
     home: str
     nodes: tuple[str, ...]
+    delay: int
 
     def is_never_multiple_active(self, session: Session) -> bool:
         """Return whether isolating any node leaves exactly one instance, and never two."""
@@ -50,6 +56,13 @@ class FencingTaskParameters:
             simulate(session, {"at": peer, "run": f"crm node standby {active}"}), self.name
         )
         return len(after) == 1 and after != [active]
+
+    def has_delay(self, session: Session) -> bool:
+        """Return whether there are fence devices and each has the required fixed delay."""
+        primitives = list_primitives(predicates.get_cib(session))
+        devices = [read_parameters(device) for device in primitives if device.get("class") == "stonith"]
+        delays = {sum(parse_duration(device.get(name)) for name in ("pcmk_delay_base", "delay")) for device in devices}
+        return delays == {self.delay * 1000}
 
     def is_unmodified(self, session: Session) -> bool:
         """Return whether the service's configuration is unchanged, ignoring target-role."""
@@ -84,6 +97,7 @@ def choose_service(number: int) -> FencingTaskParameters:
         choose_variant(number, "protect: sleep", range(12, 19)),
         choose_variant(number, "protect: home", nodes),
         nodes,
+        choose_variant(number, "protect: delay", range(5, 30)),
     )
 
 
@@ -98,7 +112,9 @@ def build_task(number: int) -> TaskExercise:
             "Three nodes run `{name}`, which must never run twice, and whose stop takes longer than it may (leave "
             "`{name}` as it is). At 192.168.0.250 there is a power switch for `fence_apc` (user and password "
             "`apc`) with these outlets: {outlets}. Configure the cluster such that {name} never runs twice when "
-            "any node is cut off, and runs elsewhere when its stop fails.",
+            "any node is cut off, and runs elsewhere when its stop fails. Every fencing must wait {delay} seconds "
+            "before it switches the power (`pcmk_delay_base`).",
+            delay=service.delay,
             name=name,
             outlets=outlets,
         ),
@@ -122,6 +138,7 @@ def build_task(number: int) -> TaskExercise:
                 Message("a stop that fails is survived"),
                 service.survives_stop_failure,
             ),
+            TaskGoal(Message("every fencing waits {delay} seconds", delay=service.delay), service.has_delay),
             TaskGoal(Message("{name} itself is as it was", name=name), service.is_unmodified),
         ),
         misconceptions=(

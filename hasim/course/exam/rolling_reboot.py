@@ -9,6 +9,7 @@ from hasim.course.exam import variants
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.session import Session
 
 MAX_DOWNTIME = 5.5
@@ -17,12 +18,16 @@ MAX_DOWNTIME = 5.5
 
 @dataclass(frozen=True, slots=True)
 class RebootScenario:
-    """The initial and required (`home`) location of the site, and two problems that prevent a failover."""
+    """The initial and required (`home`) location of the site, and two problems that prevent a failover.
+
+    `minutes` is the failure timeout to configure.
+    """
 
     active_node: str
     home: str
     typo: variants.ConfigTypo
     ban: variants.NodeBan
+    minutes: int
 
     @property
     def passive_node(self) -> str:
@@ -39,6 +44,7 @@ def choose_scenario(number: int) -> RebootScenario:
         home,
         variants.choose_typo(number, "maintain: mistake"),
         variants.choose_ban(number, "maintain: ban", get_peer(active)),
+        variants.choose_variant(number, "maintain: minutes", range(11, 60)),
     )
 
 
@@ -49,6 +55,12 @@ def is_restored(session: Session) -> bool:
         and len(predicates.list_constraints(session, "rsc_location")) == 1
         and predicates.survives_node_loss(session)
     )
+
+
+def get_failure_timeout(session: Session) -> int:
+    """Return the effective failure timeout of httpd in seconds."""
+    cluster = unpack_cluster(predicates.get_cib(session), int(session.timestamp()))
+    return cluster.by_id["httpd"].failure_timeout
 
 
 def build_task(number: int) -> TaskExercise:
@@ -67,7 +79,9 @@ def build_task(number: int) -> TaskExercise:
         text=Message(
             "The site runs on {active_node}. A colleague has worked on {passive_node} and has gone home. Both "
             "nodes need a reboot. The site may be down for at most five seconds in all. At the end it runs on "
-            "{home}, either node can take it over, and nothing is left behind in the configuration.",
+            "{home}, either node can take it over, and failures of httpd expire after {minutes} minutes. Leave "
+            "nothing else behind in the configuration, and keep what is correct.",
+            minutes=scenario.minutes,
             active_node=scenario.active_node,
             passive_node=scenario.passive_node,
             home=scenario.home,
@@ -90,6 +104,11 @@ def build_task(number: int) -> TaskExercise:
                 Message("either node can take the site over, and no order is left"),
                 is_restored,
             ),
+            TaskGoal(
+                Message("failures of httpd expire after {minutes} minutes", minutes=scenario.minutes),
+                lambda s: get_failure_timeout(s) == scenario.minutes * 60,
+            ),
+            variants.build_preservation_goal(scenario.typo, scenario.passive_node),
         ),
         misconceptions=(
             Misconception(

@@ -16,12 +16,18 @@ SITE_RESOURCES = ("vip", "httpd", "web")
 
 @dataclass(frozen=True, slots=True)
 class InjectedProblems:
-    """The injected problems: an httpd typo on `node`, a ban on its peer, and a stopped resource."""
+    """The injected problems: an httpd typo on `node`, a ban on its peer, a stopped resource and `wrong_ip`.
+
+    The repaired site must answer at `ip` on `home`.
+    """
 
     node: str
     typo: variants.ConfigTypo
     ban: variants.NodeBan
     stopped: str
+    wrong_ip: str
+    ip: str
+    home: str
 
 
 def choose_causes(number: int) -> InjectedProblems:
@@ -29,11 +35,16 @@ def choose_causes(number: int) -> InjectedProblems:
     node = variants.choose_variant(number, "find: at", NODES)
     peer = get_peer(node)
     standby = variants.NodeBan(f"crm node standby {peer}", f"crm node online {peer}")
+    addresses = [f"192.168.0.{host}" for host in range(210, 240)]
+    ip = variants.choose_variant(number, "find: ip", addresses)
     return InjectedProblems(
         node,
         variants.choose_typo(number, "find: mistake"),
         variants.choose_variant(number, "find: ban", (variants.choose_ban(number, "find: constraint", peer), standby)),
         variants.choose_variant(number, "find: stopped", SITE_RESOURCES),
+        variants.choose_variant(number, "find: wrong ip", [other for other in addresses if other != ip]),
+        ip,
+        variants.choose_variant(number, "find: home", NODES),
     )
 
 
@@ -50,12 +61,17 @@ def build_task(number: int) -> TaskExercise:
         name="exam/find",
         title=Message("Task 2: find it"),
         text=Message(
-            "The site is down. Bring it back such that it survives the death of either node. More than one thing is wrong."
+            "The site is down, and more than one thing is wrong. Bring it back on {home}, at the address {ip}, such "
+            "that it survives the loss of either node. Change only what is wrong.",
+            home=causes.home,
+            ip=causes.ip,
         ),
         setup=variants.build_setup(
             number,
             "tutorial",
             (
+                {"at": causes.node, "run": f"crm resource param vip set ip {causes.wrong_ip}"},
+                {"settle": True},
                 *variants.move_site_to(causes.node),
                 {"at": causes.node, "run": causes.ban.command},
                 {"settle": True},
@@ -67,8 +83,8 @@ def build_task(number: int) -> TaskExercise:
         ),
         goals=(
             TaskGoal(
-                Message("the site is up, and its users get the page"),
-                lambda s: bool(predicates.get_site_node(s)),
+                Message("the site runs on {home} and answers at {ip}", home=causes.home, ip=causes.ip),
+                lambda s: predicates.get_site_node(s, causes.ip) == causes.home,
             ),
             TaskGoal(
                 Message("no failures are remembered"),
@@ -76,8 +92,9 @@ def build_task(number: int) -> TaskExercise:
             ),
             TaskGoal(
                 Message("it survives the death of either node"),
-                predicates.survives_node_loss,
+                lambda s: predicates.survives_node_loss(s, causes.ip),
             ),
+            variants.build_preservation_goal(causes.typo, causes.node),
         ),
         misconceptions=(
             Misconception(
@@ -99,6 +116,11 @@ def build_task(number: int) -> TaskExercise:
                     or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
                 ),
                 Message("One node is forbidden."),
+            ),
+            Misconception(
+                "wrong-address",
+                lambda s: not predicates.get_serving_node(s, causes.ip),
+                Message("Compare the address of the site with the one in the task."),
             ),
         ),
     )

@@ -7,8 +7,14 @@ from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Final, TypeVar
 
-from hasim.course.exercise import ExerciseSetup, Inputs
+from hasim.cib import Cib
+from hasim.course import predicates
+from hasim.course.exercise import ExerciseSetup, Inputs, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
+from hasim.i18n import Message
+from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.session import Session
 
 T = TypeVar("T")
 HTTPD_CONF: Final = "/etc/httpd/conf/httpd.conf"
@@ -35,15 +41,16 @@ def move_site_to(node: str) -> Inputs:
 
 @dataclass(frozen=True, slots=True)
 class ConfigTypo:
-    """An invalid directive appended to an httpd configuration file."""
+    """An invalid directive appended to an httpd configuration file, after a valid one that must be kept."""
 
     file: str
     line: str
+    valid_line: str
 
     @property
     def command(self) -> str:
-        """The command that appends the directive."""
-        return f"echo '{self.line}' >> {self.file}"
+        """The command that appends the directives."""
+        return f"printf '%s\\n' '{self.valid_line}' '{self.line}' >> {self.file}"
 
 
 def choose_typo(number: int, key: str) -> ConfigTypo:
@@ -58,7 +65,35 @@ def choose_typo(number: int, key: str) -> ConfigTypo:
         "AddTyp text/html .shtml",
         "HostLookups Off",
     )
-    return ConfigTypo(choose_variant(number, f"{key}: file", files), choose_variant(number, f"{key}: line", lines))
+    valid_line = f"ServerAdmin team{choose_variant(number, f'{key}: team', range(10, 100))}@example.com"
+    return ConfigTypo(
+        choose_variant(number, f"{key}: file", files), choose_variant(number, f"{key}: line", lines), valid_line
+    )
+
+
+def build_preservation_goal(typo: ConfigTypo, node: str) -> TaskGoal:
+    """Build the goal that rejects repairs by deleting or adding things indiscriminately."""
+
+    def is_preserved(session: Session) -> bool:
+        files, initial = session.world.machines[node].files, get_current_cib(session.initial_world)
+        return (
+            files.is_file(typo.file)
+            and typo.valid_line in map(str.strip, files.read(typo.file).splitlines())
+            and initial is not None
+            and _list_resource_ids(initial) == _list_resource_ids(predicates.get_cib(session))
+            and any(
+                constraint.first("rule") is not None
+                for constraint in predicates.list_constraints(session, "rsc_location", "web")
+            )
+        )
+
+    return TaskGoal(
+        Message("the resources, the gateway rule and the valid httpd settings are as they were"), is_preserved
+    )
+
+
+def _list_resource_ids(cib: Cib) -> set[str]:
+    return {primitive.id for primitive in list_primitives(cib)}
 
 
 @dataclass(frozen=True, slots=True)

@@ -47,6 +47,10 @@ class SessionGrade:
     actions.
     remark : str
         Why the session could not be graded, or ``""``.
+    is_quiz : bool
+        Whether the exercise is a question rather than a task.
+    is_backup : bool
+        Whether the file is the automatic backup of a session that the learner replaced.
     """
 
     learner: str
@@ -60,6 +64,8 @@ class SessionGrade:
     seconds: float = 0.0
     fingerprint: str = ""
     remark: str = ""
+    is_quiz: bool = False
+    is_backup: bool = False
 
 
 def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: str = "en") -> SessionGrade:
@@ -136,6 +142,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session,
         seconds=(session.world.time - session.initial_world.time) / 1000,
         fingerprint=_hash_actions(session.history) if isinstance(exercise, TaskExercise) else "",
         remark=translate("grade.no-answer", lang) if result.done is None else "",
+        is_quiz=not isinstance(exercise, TaskExercise),
     )
 
 

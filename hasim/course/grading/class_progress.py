@@ -3,27 +3,27 @@
 from __future__ import annotations
 
 import unicodedata
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.i18n import translate
 from hasim.session.autosave_journal import parse_journal
 from hasim.session.inputs import SessionError
 
-_MAX_CELL_WIDTH = 40
+_MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """In terminal columns."""
 _COLUMNS = ("idle", "learner", "notebook", "done", "open", "last")
 
 
 @dataclass(frozen=True, slots=True)
 class SavedSessionFile:
-    """A session file's base name, age in seconds, and content."""
+    """A session file's base name, age in seconds, and grade."""
 
     name: str
     age: float
-    text: str
+    grade: SessionGrade
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +31,7 @@ class LearnerProgress:
     """A row of the progress table. `idle_minutes` is None if the learner has no sessions.
 
     `unsolved` lists started exercises that are not done, each with its misconception if one was detected.
+    `problems` says which files could not be used, and why.
     """
 
     learner: str
@@ -40,16 +41,19 @@ class LearnerProgress:
     started: int = 0
     unsolved: tuple[str, ...] = ()
     last_action: str = ""
+    problems: tuple[str, ...] = ()
 
 
-def summarize_progress(
-    learner: str, files: Iterable[SavedSessionFile], grade: Callable[[SavedSessionFile], SessionGrade]
-) -> LearnerProgress:
-    """Summarize a learner's session files, using `grade` to grade each."""
+def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_text: str) -> LearnerProgress:
+    """Summarize a learner's session files, given the content of the newest. Each exercise counts by its newest file."""
     newest = sorted(files, key=lambda file: file.age)
     if not newest:
         return LearnerProgress(learner)
-    grades = [result for result in map(grade, newest) if result.exercise]
+    by_exercise: dict[str, SessionGrade] = {}
+    for file in newest:
+        if file.grade.exercise:
+            by_exercise.setdefault(file.grade.exercise, file.grade)
+    grades = by_exercise.values()
     unsolved = [
         f"{result.exercise}: {result.misconception}" if result.misconception else result.exercise
         for result in grades
@@ -58,12 +62,14 @@ def summarize_progress(
     notebook = newest[0].name.partition(".")[0]
     done = sum(result.done for result in grades)
     return LearnerProgress(
-        learner, newest[0].age / 60, notebook, done, len(grades), tuple(unsolved), _find_last_action(newest[0].text)
+        learner, newest[0].age / 60, notebook, done, len(grades), tuple(unsolved), _find_last_action(newest_text)
     )
 
 
 def _find_last_action(text: str) -> str:
     """Return the last command, written file or fault."""
+    if text.count("\n") > MAX_INPUTS:
+        return ""
     try:
         journal = parse_journal(text)
     except SessionError:
@@ -83,7 +89,18 @@ def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
     ordered = sorted(rows, key=lambda row: (row.idle_minutes is not None, -(row.idle_minutes or 0), row.learner))
     cells = [[translate(f"class.{name}", lang) for name in _COLUMNS], *(_format_row(row, lang) for row in ordered)]
     widths = [max(map(_measure_width, column)) for column in zip(*cells, strict=True)]
-    return "".join("  ".join(map(_pad, line, widths)).rstrip() + "\n" for line in cells)
+    notes = ["", *(_format_problems(row, lang) for row in ordered)]
+    return "".join(
+        "  ".join([*map(_pad, line, widths), note]).rstrip() + "\n" for line, note in zip(cells, notes, strict=True)
+    )
+
+
+def _format_problems(row: LearnerProgress, lang: str) -> str:
+    """Format the first problem, and count the others."""
+    if not row.problems:
+        return ""
+    more = f" ({translate('answer.more', lang, count=len(row.problems) - 1)})" if row.problems[1:] else ""
+    return f"! {_truncate(row.problems[0], _MAX_PROBLEM_WIDTH)}{more}"
 
 
 def _format_row(row: LearnerProgress, lang: str) -> list[str]:
@@ -96,11 +113,11 @@ def _format_row(row: LearnerProgress, lang: str) -> list[str]:
     ]
 
 
-def _truncate(text: str) -> str:
+def _truncate(text: str, width: int = _MAX_CELL_WIDTH) -> str:
     """Truncate text to the cell width and replace control characters, which could affect the terminal."""
-    line = "".join(char if char.isprintable() else " " for char in text)
-    while _measure_width(line) > _MAX_CELL_WIDTH:
-        line = line[: _MAX_CELL_WIDTH - 1 if len(line) > _MAX_CELL_WIDTH else -2] + "…"
+    line = "".join(char if char.isprintable() else " " for char in text[: width + 1])
+    while _measure_width(line) > width:
+        line = line[: width - 1 if len(line) > width else -2] + "…"
     return line
 
 

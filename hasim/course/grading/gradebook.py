@@ -27,7 +27,7 @@ class LearnerGrades:
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], lang: str = "en") -> str:
-    """Format the gradebook as CSV. A cell has the best score (0 to 100), or is empty without a submission."""
+    """Format the gradebook as CSV. A cell has the score from `select_grade`, or is empty without a submission."""
     names = list(tasks)
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
@@ -37,18 +37,19 @@ def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], la
     )
     identical = _find_identical_work(learners)
     for learner in learners:
-        best = {
-            name: max(grades, key=lambda grade: grade.points)
-            for name in names
-            if (grades := _list_valid_grades(learner, name))
-        }
-        points = [best[name].points if name in best else "" for name in names]
-        misconceptions = [f"{name}: {grade.misconception}" for name, grade in best.items() if grade.misconception]
+        counted = {name: grade for name in names if (grade := select_grade(learner, name)) is not None}
+        points = [counted[name].points if name in counted else "" for name in names]
+        misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
         duplicates = [
             f"{name}: {format_list(others, lang)}" for name in names if (others := identical.get((learner.name, name)))
         ]
-        texts = ["; ".join(grade) for grade in (misconceptions, duplicates, learner.remarks)]
-        total = sum(grade.points for grade in best.values())
+        conflicts = [
+            translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, sorted(scores))))
+            for name in names
+            if len(scores := {grade.points for grade in _list_attempts(learner, name)}) > 1
+        ]
+        texts = ["; ".join(items) for items in (misconceptions, duplicates, [*learner.remarks, *conflicts])]
+        total = sum(grade.points for grade in counted.values())
         writer.writerow([_sanitize_cell(learner.name), *points, total, *map(_sanitize_cell, texts)])
     return BOM + out.getvalue()
 
@@ -66,12 +67,21 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
 def _score_test(learner: LearnerGrades, phase: str) -> float | None:
     """Return the fraction of correct answers in a test phase, or None if it is incomplete."""
     names = [item.name for item in build_test(phase)]
-    correct = [any(item.done for item in grades) for name in names if (grades := _list_valid_grades(learner, name))]
+    correct = [grade.done for name in names if (grade := select_grade(learner, name)) is not None]
     return sum(correct) / len(names) if len(correct) == len(names) else None
 
 
-def _list_valid_grades(learner: LearnerGrades, task: str) -> list[SessionGrade]:
-    return [grade for grade in learner.grades if grade.exercise == task and not grade.remark]
+def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
+    """Return the learner's lowest-scoring attempt at a task, so that submitting every possible answer gains nothing."""
+    return min(_list_attempts(learner, task), key=lambda grade: grade.points, default=None)
+
+
+def _list_attempts(learner: LearnerGrades, task: str) -> list[SessionGrade]:
+    """Return the valid sessions of a task. Backups and untouched sessions count only if there are no others."""
+    grades = [grade for grade in learner.grades if grade.exercise == task and not grade.remark]
+    grades = [grade for grade in grades if not grade.is_backup] or grades
+    # A quiz has no fingerprint, but it has an answer.
+    return [grade for grade in grades if grade.fingerprint or grade.is_quiz] or grades
 
 
 def _find_identical_work(learners: Iterable[LearnerGrades]) -> dict[tuple[str, str], list[str]]:

@@ -5,16 +5,19 @@ Submitted sessions are untrusted. CPU and memory limits keep a runaway session f
 
 from __future__ import annotations
 
+import errno
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
+from threading import Event
 
 from hasim.course.grading.autograde import SessionGrade, grade_session
 from hasim.course.grading.gradebook import LearnerGrades
@@ -34,6 +37,11 @@ MEMORY_LIMIT_MB = 384
 TIMEOUT_FACTOR = 20 if resource else 2
 """The wall-clock timeout as a multiple of the CPU time limit, to allow for a busy machine."""
 MAX_WORKERS = 8
+MAX_SESSION_MB = 8
+MAX_TIMEOUTS = 3
+"""How many of a learner's sessions may exceed the time limit before the rest are skipped."""
+BACKUP_NAME = re.compile(r"\.earlier-\d+\.")
+"""Matches the names that `AutosaveJournal.back_up` chooses."""
 CHILD = (
     "import sys; sys.path.append(sys.argv.pop(1)); from hasim.course.grading.runner import main; main(*sys.argv[1:])"
 )
@@ -48,33 +56,87 @@ class GradingOptions:
     seconds: int = CPU_SECONDS
 
 
+class SessionGrader:
+    """Grades session files in subprocesses, and remembers the grade of a file until it changes."""
+
+    def __init__(self, options: GradingOptions) -> None:
+        self._options = options
+        self._cache: dict[Path, tuple[tuple[int, int], SessionGrade]] = {}
+
+    def grade_all(
+        self, submissions: Sequence[LearnerSubmission], tasks: Collection[str] = ()
+    ) -> Iterator[dict[Path, SessionGrade]]:
+        """Yield each learner's grades by file, for the given exercises (all if `tasks` is empty)."""
+        pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
+        cancelled = Event()
+        try:
+            yield from pool.map(lambda submission: self._grade_files(submission.files, tasks, cancelled), submissions)
+        finally:
+            cancelled.set()
+            pool.shutdown(cancel_futures=True)
+
+    def _grade_files(self, paths: Sequence[Path], tasks: Collection[str], cancelled: Event) -> dict[Path, SessionGrade]:
+        """Grade one learner's files, giving up after `MAX_TIMEOUTS` so that the class does not wait for them."""
+        grades: dict[Path, SessionGrade] = {}
+        timed_out = _create_timeout_grade(self._options).remark
+        for path in paths:
+            if cancelled.is_set() or not _should_grade(read_exercise_name(path), tasks):
+                continue
+            if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
+                grades[path] = SessionGrade("", remark=translate("grade.skipped", self._options.lang))
+            else:
+                grades[path] = self._grade_file(path)
+        return grades
+
+    def _grade_file(self, path: Path) -> SessionGrade:
+        try:
+            status = path.stat()
+        except OSError as error:
+            return _create_unreadable_grade(error, self._options.lang)
+        version = status.st_mtime_ns, status.st_size
+        if path not in self._cache or self._cache[path][0] != version:
+            grade = replace(_grade_in_subprocess(path, self._options), is_backup=bool(BACKUP_NAME.search(path.name)))
+            self._cache[path] = version, grade
+        return self._cache[path][1]
+
+
 def grade_class(
     submissions: Sequence[LearnerSubmission],
     options: GradingOptions,
     tasks: Collection[str],
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
-    """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each session."""
-    jobs = [
-        (submission, path)
-        for submission in submissions
-        for path in submission.files
-        if _should_grade(read_exercise_name(path), tasks)
-    ]
-    grades: dict[str, list[SessionGrade]] = {submission.learner: [] for submission in submissions}
-    remarks = {submission.learner: list(submission.remarks) for submission in submissions}
-    with ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS)) as pool:
-        results = pool.map(lambda job: _grade_in_subprocess(job[1], options), jobs)
-        for number, ((submission, path), result) in enumerate(zip(jobs, results, strict=True), 1):
-            grades[submission.learner].append(replace(result, learner=submission.learner))
-            if result.remark:
-                remarks[submission.learner].append(f"{path.name}: {result.remark}")
-            progress(number, len(jobs))
-    nothing = [translate("grade.nothing", options.lang)]
-    return [
-        LearnerGrades(name, tuple(results_of_learner), tuple(remarks[name] or ([] if results_of_learner else nothing)))
-        for name, results_of_learner in grades.items()
-    ]
+    """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
+    learners = []
+    for submission, by_path in zip(submissions, SessionGrader(options).grade_all(submissions, tasks), strict=True):
+        grades = tuple(replace(grade, learner=submission.learner) for grade in by_path.values())
+        remarks = (
+            *submission.remarks,
+            *(f"{path.name}: {grade.remark}" for path, grade in by_path.items() if grade.remark),
+        )
+        nothing = () if grades else (translate("grade.nothing", options.lang),)
+        learners.append(LearnerGrades(submission.learner, grades, remarks or nothing))
+        progress(len(learners), len(submissions))
+    return learners
+
+
+def read_session_file(path: Path) -> str:
+    """Read an untrusted session file. Raise OSError unless it is a regular text file of a plausible size."""
+    too_large = OSError(errno.EFBIG, f"larger than {MAX_SESSION_MB} MiB", str(path))
+    if path.stat().st_size > MAX_SESSION_MB * 2**20:
+        raise too_large
+    text = read_text(str(path), cut=True, regular_only=True)
+    if len(text) > MAX_SESSION_MB * 2**20:  # It was compressed.
+        raise too_large
+    return text
+
+
+def _create_timeout_grade(options: GradingOptions) -> SessionGrade:
+    return SessionGrade("", remark=translate("grade.slow", options.lang, count=options.seconds))
+
+
+def _create_unreadable_grade(error: OSError, lang: str) -> SessionGrade:
+    return SessionGrade("", remark=translate("grade.unreadable", lang, reason=error.strerror or error))
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
@@ -91,7 +153,7 @@ def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
     # -P: do not import modules from the current folder.
     root = str(Path(__file__).parents[3])
     command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(options))]
-    timed_out = SessionGrade("", remark=translate("grade.slow", options.lang, count=options.seconds))
+    timed_out = _create_timeout_grade(options)
     try:
         process = subprocess.run(
             command,
@@ -118,9 +180,9 @@ def main(path: str, options_json: str) -> None:
     options = GradingOptions(**json.loads(options_json))
     _set_resource_limits(options.seconds)
     try:
-        grade = grade_session("", read_text(path, cut=True), exam=options.exam, lang=options.lang)
+        grade = grade_session("", read_session_file(Path(path)), exam=options.exam, lang=options.lang)
     except OSError as error:
-        grade = SessionGrade("", remark=translate("grade.unreadable", options.lang, reason=error.strerror or error))
+        grade = _create_unreadable_grade(error, options.lang)
     except MemoryError:
         grade = SessionGrade("", remark=translate("grade.large", options.lang, megabytes=MEMORY_LIMIT_MB))
     print(json.dumps(asdict(grade)))

@@ -11,6 +11,7 @@ from glob import glob
 from itertools import takewhile
 from pathlib import Path
 
+from hasim.course.spaced_repetition import LOG_FILE
 from hasim.i18n import translate
 
 SESSION_SUFFIX = ".jsonl"
@@ -18,6 +19,8 @@ LESSONS_FOLDER = "hasim-lessons"
 """The lesson folder in a learner's home directory."""
 MAX_FILES = 500
 """The file limit per learner. The full course produces about 100 files."""
+MAX_FOLDERS, MAX_DEPTH = 20_000, 20
+"""The limits on the folders that are searched per learner."""
 MAX_HEADER_BYTES = 1_000_000
 """The read limit for a session file's header line."""
 IGNORED = (".ipynb_checkpoints", "lost+found")
@@ -45,7 +48,7 @@ def find_submissions(patterns: Sequence[str], lang: str = "en") -> list[LearnerS
             if (
                 not path.name.startswith(".")
                 and path.name not in IGNORED
-                and (path.is_dir() or path.suffix == SESSION_SUFFIX)
+                and (os.path.isdir(path) or path.suffix == SESSION_SUFFIX)
             ):
                 by_learner.setdefault(_strip_suffix(path.name), []).append(path)
         return [_collect_files(name, by_learner[name], lang) for name in sorted(by_learner)]
@@ -91,7 +94,7 @@ def _find_missing_learners(prefix: Path, suffix: Path, names: Collection[str], l
         return []
     missing = []
     for path in prefix.iterdir():
-        if path.name in names or path.name.startswith(".") or path.name in IGNORED or not path.is_dir():
+        if path.name in names or path.name.startswith(".") or path.name in IGNORED or not os.path.isdir(path):
             continue
         try:
             (path / suffix).stat()  # Existing folders that were not requested are skipped.
@@ -114,12 +117,19 @@ def _collect_files(learner: str, paths: Iterable[Path], lang: str) -> LearnerSub
         remarks.append(translate("grade.unreadable", lang, reason=reason))
 
     for path in paths:
-        if not path.is_dir():
+        if not os.path.isdir(path):
             files.append(path)
             continue
-        for folder, subfolders, names in os.walk(path, onerror=closed):
+        is_truncated = False
+        for count, (folder, subfolders, names) in enumerate(os.walk(path, onerror=closed), 1):
             subfolders[:] = sorted(name for name in subfolders if name not in IGNORED)
-            files += [Path(folder, name) for name in sorted(names) if name.endswith(SESSION_SUFFIX)]
+            files += [
+                Path(folder, name) for name in sorted(names) if name.endswith(SESSION_SUFFIX) and name != LOG_FILE
+            ]
+            if subfolders and (count >= MAX_FOLDERS or len(Path(folder).parts) - len(path.parts) >= MAX_DEPTH):
+                subfolders.clear()
+                remarks += [] if is_truncated else [translate("grade.many-folders", lang)]
+                is_truncated = True
             if len(files) > MAX_FILES:
                 remarks.append(translate("grade.many", lang, count=MAX_FILES))
                 break

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.primitive_lookup import list_primitives, read_parameters
 
 PING_AGENTS: Final = ("ping", "pingd", "healthLNET")
@@ -57,6 +58,8 @@ def find_published_attribute(type_: str, resource: str, parameters: Mapping[str,
             return PublishedAttribute(f"#health-{resource}", "green", survives_stop=True)
         case "healthLUSTRE":
             return PublishedAttribute(name or "lustred", "1")
+        case "SAPInstance" if is_true(parameters.get("IS_ERS")):
+            return PublishedAttribute(f"runs_ers_{parameters.get('InstanceName', '')[:3]}", "1", stopped="0")
         case "attribute":
             active, inactive = parameters.get("active_value", "1"), parameters.get("inactive_value", "0")
             return PublishedAttribute(name or f"opa-{resource}", active, stopped=inactive)

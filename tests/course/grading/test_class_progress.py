@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import time
 from pathlib import Path
 
@@ -10,7 +11,7 @@ import pytest
 
 from hasim import Session
 from hasim.cli import main
-from hasim.course import SessionGrade
+from hasim.course import SessionGrade, get_exercise
 from hasim.course.grading.class_progress import (
     LearnerProgress,
     SavedSessionFile,
@@ -19,23 +20,20 @@ from hasim.course.grading.class_progress import (
 )
 
 
-def saved(name: str, minutes: float, *lines: str) -> SavedSessionFile:
+def dump_session(*lines: str) -> str:
     session = Session("bare")
     for line in lines:
         session.run("node1", line)
-    return SavedSessionFile(name, minutes * 60, session.dumps())
+    return session.dumps()
 
 
 def test_progress_uses_newest_file() -> None:
     files = [
-        saved("01-failover.ab12.hasim.jsonl", 50, "ls"),
-        saved("02-quorum.cd34.hasim.jsonl", 7, "ls", "crm_mon -1"),
+        SavedSessionFile("01-failover.ab12.hasim.jsonl", 3000, SessionGrade("", "l01/a", done=True)),
+        SavedSessionFile("02-quorum.cd34.hasim.jsonl", 420, SessionGrade("", "l02/b", misconception="waits")),
+        SavedSessionFile("02-quorum.copy.hasim.jsonl", 900, SessionGrade("", "l02/b", done=True)),
     ]
-    grades = {
-        files[0].name: SessionGrade("", "l01/a", done=True),
-        files[1].name: SessionGrade("", "l02/b", misconception="waits"),
-    }
-    progress = summarize_progress("hanako", files, lambda file: grades[file.name])
+    progress = summarize_progress("hanako", files, dump_session("ls", "crm_mon -1"))
     assert progress == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
 
 
@@ -56,7 +54,7 @@ def test_class_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> No
     home = tmp_path / "hanako" / "hasim-lessons"
     home.mkdir(parents=True)
     file = home / "03-screens.ab12.hasim.jsonl"
-    file.write_text(saved("", 0, "crm_mon -1").text + '{"at": "node1", "ru', encoding="utf-8")
+    file.write_text(dump_session("crm_mon -1") + '{"at": "node1", "ru', encoding="utf-8")
     os.utime(file, (time.time() - 600,) * 2)
     assert main(["class", str(tmp_path)]) == 0
     _, first, second = capsys.readouterr().out.splitlines()
@@ -64,3 +62,35 @@ def test_class_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> No
     assert second.split() == ["10", "hanako", "03-screens", "crm_mon", "-1"]
     assert main(["class", str(tmp_path / "none")]) == 66
     assert main(["class"]) == 64
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no FIFOs or devices")
+@pytest.mark.parametrize("command", ["class", "grade"])
+def test_unusable_files_get_their_own_rows(command: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    reasons = {
+        "fifo": "not a regular file",
+        "zero": "not a regular file",
+        "dangling": "No such file",
+        "huge": "larger than 8 MiB",
+        "binary": "cannot be read",
+        "deep": "too deeply nested folders",
+    }
+    files = {name: tmp_path / name / "a.jsonl" for name in (*reasons, "cp932")}
+    for path in files.values():
+        path.parent.mkdir()
+    os.mkfifo(files["fifo"])
+    files["zero"].symlink_to("/dev/zero")
+    files["dangling"].symlink_to(tmp_path / "nowhere")
+    files["huge"].touch()
+    os.truncate(files["huge"], 2**30)
+    files["binary"].write_bytes(b"\x81 \xff\xfd" * 9)
+    files["deep"].parent.joinpath(*"d" * 30).mkdir(parents=True)
+    header = get_exercise("failover/bring-back").setup.create_session("en", "failover/bring-back").dumps()
+    files["cp932"].write_bytes((header + '{"at": "node1", "run": "echo こんにちは、世界"}\n').encode("cp932"))
+    (tmp_path / "cp932" / "practice.jsonl").write_text("{}")
+    assert main([command, str(tmp_path)]) == 0
+    lines = capsys.readouterr().out.splitlines()[1:]
+    rows = {line.split(",")[0] if command == "grade" else line.split()[1]: line for line in lines}
+    assert [] == [rows[name] for name, reason in reasons.items() if reason not in rows[name]]
+    assert "counted-forever" in rows["cp932"]
+    assert "jsonl" not in rows["cp932"]

@@ -2,6 +2,7 @@
 
 import csv
 import io
+from dataclasses import replace
 
 import pytest
 
@@ -19,11 +20,25 @@ def built(points: int, *, work: str = "", misconception: str = "") -> SessionGra
     return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
-def test_best_session_counts() -> None:
-    sessions = (built(50, misconception="apart"), built(100), SessionGrade("", "exam/find", points=33))
+def test_lowest_session_counts() -> None:
+    sessions = (built(50, work="1"), built(100, work="2"), SessionGrade("", "exam/find", points=33))
     heading, row = rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
-    assert row == ["hanako", "100", "33", "133", "", "", ""]
+    assert row == [
+        "hanako",
+        "50",
+        "33",
+        "83",
+        "",
+        "",
+        "exam/build: several sessions with different points (50, 100); the lowest counts",
+    ]
+
+
+def test_backups_and_untouched_sessions_do_not_lower_the_score() -> None:
+    backup = replace(built(50, work="1"), is_backup=True)
+    assert rows(LearnerGrades("hanako", (backup, built(0), built(100, work="2"))))[1][1] == "100"
+    assert rows(LearnerGrades("hanako", (backup,)))[1][1] == "50"
 
 
 def test_remaining_misconception_is_listed() -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from hasim.course import get_exercise
 from hasim.course.grading import runner
-from hasim.course.grading.gradebook import LearnerGrades
+from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
 from tests.support.exercise_cases import cases
@@ -70,3 +70,25 @@ def test_modules_in_class_folder_are_not_imported(tmp_path: Path, monkeypatch: p
 def test_session_without_exercise_is_ignored(tmp_path: Path) -> None:
     learners = class_of(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
     assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing handed in",))
+
+
+def test_endless_sessions_of_one_learner_are_cut_short(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runner, "CHILD", "import time; time.sleep(600)")
+    monkeypatch.setattr(runner, "TIMEOUT_FACTOR", 0.01)
+    (tmp_path / "taro").mkdir()
+    for number in range(5):
+        (tmp_path / "taro" / f"{number}.jsonl").write_text(session(), encoding="utf-8")
+    remarks = class_of(tmp_path)["taro"].remarks
+    assert [remark.split()[1] for remark in remarks] == ["took"] * 3 + ["not"] * 2
+
+
+def test_one_file_per_answer_scores_nothing(tmp_path: Path) -> None:
+    quiz = get_exercise("failover/one-more")
+    start = quiz.setup.create_session("en", quiz.name)
+    (tmp_path / "taro").mkdir()
+    for answer in ("node2", "nowhere"):
+        start.header["answer"] = answer
+        (tmp_path / "taro" / f"{answer}.jsonl").write_text(start.dumps(), encoding="utf-8")
+    learner = class_of(tmp_path)["taro"]
+    assert sorted(grade.points for grade in learner.grades) == [0, 100]
+    assert format_gradebook([learner], [quiz.name]).splitlines()[1].startswith("taro,0,0,")

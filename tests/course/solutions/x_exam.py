@@ -62,13 +62,16 @@ def find_case(number: int) -> ExerciseCase:
     started = typed(causes.node, f"crm resource start {causes.stopped}")
     allowed = typed(causes.node, causes.ban.undo_command)
     clean = typed(causes.node, "crm resource cleanup web")
+    address = typed(causes.node, f"crm resource param vip set ip {causes.ip}")
+    home = typed(causes.node, *(f"crm node {verb} {get_peer(causes.home)}" for verb in ("standby", "online")))
     return ExerciseCase(
         "exam/find",
-        right=(*allowed, *repaired, *started, *clean),
+        right=(*allowed, *repaired, *address, *started, *clean, *home),
         wrong={
             "still-told-to-stop": (),
             "still-broken": (*started, *allowed),
             "still-banned": (*repaired, *started, *clean),
+            "wrong-address": (*allowed, *repaired, *started, *clean),
         },
     )
 
@@ -78,7 +81,7 @@ def protect_case(number: int) -> ExerciseCase:
     outlets = ";".join(f"{node}:{outlet}" for outlet, node in enumerate(service.nodes, 1))
     switch = (
         "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
-        f'pcmk_host_map="{outlets}" op monitor interval=60s'
+        f'pcmk_host_map="{outlets}" pcmk_delay_base={service.delay} op monitor interval=60s'
     )
     return ExerciseCase(
         "exam/protect",
@@ -102,6 +105,7 @@ def maintain_case(number: int) -> ExerciseCase:
         scenario.passive_node,
         f"sed -i '/{scenario.typo.line.split()[0]}/d' {scenario.typo.file}",
         scenario.ban.undo_command,
+        f"crm resource meta httpd set failure-timeout {scenario.minutes}min",
     )
     both = (*reboot(scenario.passive_node), *reboot(scenario.active_node))
 
