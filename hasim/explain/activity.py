@@ -11,11 +11,9 @@ from hasim.explain.reason_text import describe_reason, describe_result
 from hasim.i18n import translate
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.history.failcount import PREFIX, attribute_name, fail_count
+from hasim.pacemaker.scheduler.history.result_codes import ExecutionStatus
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.summary import FencingRow
-
-PENDING = -1
-"""The execution status of an operation that has not finished."""
 
 
 class Activity(IntEnum):
@@ -69,7 +67,9 @@ def describe_operations(
             lines += [
                 translate("answer.pending", lang, operation=operation.operation, **fields)
                 for operation in history.operations
-                if operation.status == PENDING
+                if operation.status == ExecutionStatus.PENDING
+                # A recurring operation whose first run failed keeps its pending entry.
+                and not (operation.interval_ms and (attribute_name(history.resource), history.node) in explained)
             ]
     return list(dict.fromkeys(lines))
 
