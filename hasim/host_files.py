@@ -22,6 +22,8 @@ PIPE_TIMEOUT = 5.0
 
 _NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
 _DESCRIPTOR_PATH = re.compile(r"/dev/std(in|out|err)|/(dev|proc/\w+)/fd/\d+")
+_SYSTEM_FOLDERS = {"/etc/corosync/": "COROSYNC_MAIN_CONFIG_FILE", "/var/lib/pacemaker/cib/": "CIB_shadow_dir"}
+"""Where tools write by default, and the environment variable that selects another place."""
 
 
 def read_text(path: str, *, cut: bool = False, regular_only: bool = False) -> str:
@@ -235,38 +237,82 @@ class HostStorage:
 
 
 class HostFiles:
-    """Real file access for tools that run on a CIB file. Paths are relative to `folder`."""
+    """Real file access for tools that run on a CIB file.
 
-    def __init__(self, folder: str | None = None) -> None:
-        self._folder = Path(folder or os.getcwd())
+    Writes are buffered until `commit`. Each file is therefore written once and atomically, and the temporary files
+    that a tool removes again never reach the disk.
 
-    def _path(self, path: str) -> Path:
-        return self._folder / path
+    Parameters
+    ----------
+    named : str, optional
+        The tool's arguments and standard input. System files are changed only if this text names them.
+    """
+
+    def __init__(self, named: str = "") -> None:
+        self._named = named
+        self._pending: dict[str, list[str]] = {}
+        self._cib_paths: list[str] = []
 
     def read(self, path: str) -> str:
         """Return the text of a file."""
-        return read_text(str(self._path(path)))
+        if path in self._pending:
+            return "".join(self._pending[path])
+        text = read_text(path)
+        self._cib_paths += [path] if _is_cib(text) else []
+        return text
 
     def write(self, path: str, text: str) -> None:
         """Create or overwrite a file."""
-        write_text(str(self._path(path)), text)
+        self._check_permission(path)
+        if os.path.isdir(path):
+            raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
+        if not os.path.isdir(os.path.dirname(path) or "."):
+            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
+        self._pending[path] = [text]
 
     def append(self, path: str, text: str) -> None:
         """Add text to the end of a file."""
-        append_text(str(self._path(path)), text)
+        if path not in self._pending:
+            self.write(path, read_text(path) if _stat_regular_file(path) else "")
+        self._pending[path].append(text)
 
     def exists(self, path: str) -> bool:
         """Return whether there is a file or a directory with that name."""
-        return self._path(path).exists()
+        return path in self._pending or os.path.exists(path)
 
     def is_dir(self, path: str) -> bool:
         """Return whether the path names a directory."""
-        return self._path(path).is_dir()
+        return os.path.isdir(path)
 
     def listdir(self, path: str) -> list[str]:
         """Return the names in a directory, sorted."""
-        return sorted(entry.name for entry in self._path(path).iterdir())
+        pending = (Path(name).name for name in self._pending if Path(name).parent == Path(path))
+        return sorted({*os.listdir(path), *pending})
 
     def remove(self, path: str) -> None:
-        """Delete a file."""
-        self._path(path).unlink()
+        """Discard what was written to a file, or else delete the file."""
+        if self._pending.pop(path, None) is None:
+            self._check_permission(path)
+            os.unlink(path)
+
+    def commit(self) -> None:
+        """Write the buffered files. Raise OSError, before writing any, if other output would replace an input CIB."""
+        texts = {path: "".join(pieces) for path, pieces in self._pending.items()}
+        for path, text in texts.items():
+            check_output_path(path, () if _is_cib(text) else self._cib_paths)
+            if path in self._cib_paths and not _stat_regular_file(path):
+                raise OSError(errno.ESPIPE, "not a regular file, so the changed CIB cannot be saved", path)
+        for path, text in texts.items():
+            write_text(path, text)
+        self._pending.clear()
+
+    def _check_permission(self, path: str) -> None:
+        """Protect the cluster configuration of the real machine from the default paths of a tool."""
+        for folder, variable in _SYSTEM_FOLDERS.items():
+            if path.startswith(folder) and not os.environ.get(variable) and Path(path).name not in self._named:
+                reason = f"hasim does not change this machine's cluster files; set {variable} to use a copy"
+                raise PermissionError(errno.EACCES, reason, path)
+
+
+def _is_cib(text: str) -> bool:
+    return re.search(r"<configuration[\s>/]", text) is not None and re.search(r"<cib\s", text) is not None

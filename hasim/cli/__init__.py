@@ -111,6 +111,8 @@ def _describe_error(error: Exception, command: str) -> tuple[str, ExitStatus]:
             return str(error), ExitStatus.INVALID_CIB
         case OSError():
             return f"{error.filename or command}: {error.strerror or error}", ExitStatus.NO_INPUT
+        case UnicodeEncodeError() if error.encoding == sys.getfilesystemencoding() != "utf-8":
+            return f"{error.object}: not a valid file name in this locale; set PYTHONUTF8=1", ExitStatus.USAGE
     advice = "this is a bug in hasim; set HASIM_DEBUG=1 for the traceback"
     return f"internal error: {type(error).__name__}: {error} ({advice})", ExitStatus.INTERNAL_ERROR
 

@@ -3,31 +3,38 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 import time
 from collections.abc import Iterable
 from difflib import get_close_matches
+from io import TextIOWrapper
 
 from hasim.cib import Dialect
-from hasim.cli.console import CommandError, ExitStatus, get_local_timezone
-from hasim.host_files import HostFiles, read_text, write_text
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.cli.console import CommandError, ExitStatus, get_local_timezone, use_utf8_output
+from hasim.host_files import HostFiles, read_stream
 
 
 def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     """Run a cluster tool on the file named by ``CIB_file``, and save the file if the tool changed the CIB."""
     from hasim.linux.programs import registry
     from hasim.linux.programs.context import ProgramContext
+    from hasim.tools import PROGRAMS
     from hasim.tools.cib_file import CibFile, NoClusterConnection
 
-    program = registry.lookup(name)
+    program = registry.lookup(name) if name in PROGRAMS else None  # Never rm or sed on real files.
     if program is None:
         matches = get_close_matches(name, list(commands), n=1)
         hint = f"did you mean {matches[0]}?" if matches else "hasim --help lists them"
         raise CommandError(f"no such command or program: {name} ({hint})", ExitStatus.USAGE)
     path = os.environ.get("CIB_file", "")
+    arguments = list(map(_decode_argument, arguments))
+    stdin = _read_stdin(name, arguments)
+    files = HostFiles(" ".join([path, *arguments, stdin]))
     try:
         dialect = Dialect.parse(os.environ.get("HASIM_DIALECT", "2.1"))
-        cluster = CibFile(read_text(path)) if path else NoClusterConnection()
+        cluster = CibFile(files.read(path)) if path else NoClusterConnection()
     except OSError as error:
         raise CommandError(f"{path}: {error.strerror or error}", ExitStatus.NO_INPUT) from error
     except ValueError as error:
@@ -35,22 +42,41 @@ def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     context = ProgramContext(
         out=lambda text: print(text, end=""),
         err=lambda text: print(text, end="", file=sys.stderr),
-        files=HostFiles(),
+        files=files,
         cluster=cluster,
         clock=time.time,
         dialect=dialect,
-        stdin=_read_stdin(name, arguments),
+        stdin=stdin,
         environment=dict(os.environ),
         cwd=os.getcwd(),
         timezone=get_local_timezone(),
     )
+    use_utf8_output()  # As with the real tools, redirected XML must be valid in any locale.
     status = program(context, arguments)
-    if cluster.changed:
-        write_text(path, cluster.text)
+    try:
+        if cluster.changed:
+            files.write(path, cluster.text)
+        files.commit()
+    except BrokenPipeError:
+        raise
+    except OSError as error:
+        raise CommandError(f"{error.filename}: {error.strerror}", ExitStatus.CANNOT_WRITE) from error
     return status
+
+
+def _decode_argument(argument: str) -> str:
+    """Decode the bytes in an argument that are not valid in the locale, unless it names an existing file."""
+    if not re.search(r"[\udc80-\udcff]", argument) or os.path.exists(argument):
+        return argument
+    try:
+        return decode_bytes(os.fsencode(argument))
+    except UnknownEncodingError as error:
+        raise CommandError(f"{argument}: an argument is not valid UTF-8", ExitStatus.USAGE) from error
 
 
 def _read_stdin(name: str, arguments: list[str]) -> str:
     """Read standard input, but only if the program needs it: reading an open pipe without a writer would block."""
     needs_stdin = {"-", "-p", "--xml-pipe"} & set(arguments) or (name == "crm" and len(arguments) < 2)
-    return "" if not needs_stdin or sys.stdin is None or sys.stdin.isatty() else sys.stdin.read()
+    if not needs_stdin or sys.stdin is None or sys.stdin.isatty():
+        return ""
+    return read_stream(sys.stdin.buffer, "standard input") if isinstance(sys.stdin, TextIOWrapper) else sys.stdin.read()

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import os
 import re
+import struct
 import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, tzinfo
 from enum import IntEnum
-from io import TextIOWrapper
+from io import BytesIO, TextIOWrapper
 from zoneinfo import ZoneInfo
+
+from hasim.host_files import read_bytes
 
 LOG_INTERVAL = 10
 """Seconds between progress lines when standard error is not a terminal."""
@@ -176,11 +179,12 @@ class Deadline:
 
 def get_local_timezone() -> tzinfo:
     """Return the host's time zone, from TZ or else /etc/localtime, as the real tools do."""
-    name = os.environ.get("TZ", "").lstrip(":")
+    from hasim.linux.time_formats import get_timezone, resolve_tz_variable
+
+    name = os.environ.get("TZ", "/etc/localtime").removeprefix(":")
+    if not name.startswith("/"):
+        return get_timezone(resolve_tz_variable(name))
     try:
-        if name:
-            return ZoneInfo(name)
-        with open("/etc/localtime", "rb") as file:
-            return ZoneInfo.from_file(file)
-    except (OSError, ValueError):
+        return ZoneInfo.from_file(BytesIO(read_bytes(name, regular_only=True)))
+    except (OSError, ValueError, struct.error):
         return datetime.now().astimezone().tzinfo or UTC

@@ -2,21 +2,61 @@
 
 from __future__ import annotations
 
+import re
+import struct
+from contextlib import suppress
 from datetime import datetime, tzinfo
-from functools import cache
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
+from functools import lru_cache
+from io import BytesIO
+from zoneinfo import ZoneInfo
 
 DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
-@cache
+_ABBREVIATION = r"(?:[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)"
+_OFFSET = r"[+-]?\d{1,2}(?::\d\d){0,2}"
+_POSIX_ZONE = re.compile(rf"(?P<standard>{_ABBREVIATION}{_OFFSET})(?P<summer>{_ABBREVIATION}(?:{_OFFSET})?)?", re.ASCII)
+_DEFAULT_RULES = ",M3.2.0,M11.1.0"
+"""The daylight saving rules that the C library assumes if ``TZ`` gives none."""
+
+
+@lru_cache(maxsize=256)
 def get_timezone(name: str) -> tzinfo:
-    """Return the time zone with that name, such as ``Asia/Tokyo``; raise ValueError for an unknown one."""
-    try:
+    """Return the time zone with a name such as ``Asia/Tokyo`` or ``JST-9``; raise ValueError for an unknown one."""
+    # The tzdata fallback imports the name's folders as packages, which fails in many ways.
+    with suppress(KeyError, ValueError, OSError, TypeError, ImportError, RecursionError):
         return ZoneInfo(name)
-    except (ZoneInfoNotFoundError, ValueError, OSError):
-        raise ValueError(f"unknown time zone {name!r}") from None
+    with suppress(ValueError):
+        if match := _POSIX_ZONE.match(name):
+            return _parse_posix_zone(name + (_DEFAULT_RULES if match["summer"] and "," not in name else ""))
+    raise ValueError(f"unknown time zone {name!r}")
+
+
+def _parse_posix_zone(text: str) -> tzinfo:
+    """Let zoneinfo parse a POSIX time zone, as the footer of a TZif file without transitions (RFC 8536)."""
+    if not text.isprintable():
+        raise ValueError(text)
+    block = struct.pack(">4sc15x6llBB4s", b"TZif", b"2", 0, 0, 0, 0, 1, 4, 0, 0, 0, b"UTC")
+    zone = ZoneInfo.from_file(BytesIO(2 * block + f"\n{text}\n".encode()), key=text)
+    for month in (1, 7):
+        datetime(2020, month, 1, tzinfo=zone).utcoffset()  # Raises ValueError for 24 hours or more.
+    return zone
+
+
+def resolve_tz_variable(value: str) -> str:
+    """Return the name for `get_timezone` that a value of ``TZ`` selects. As in the C library, the fallback is UTC.
+
+    >>> [resolve_tz_variable(value) for value in (":Asia/Tokyo", "JST-9", "JST-9!", "Mars/Olympus")]
+    ['Asia/Tokyo', 'JST-9', 'JST-9', 'UTC']
+    """
+    name = value.removeprefix(":")
+    match = _POSIX_ZONE.match(name)
+    for candidate in (name, match[0], match["standard"]) if match else (name,):
+        with suppress(ValueError):
+            get_timezone(candidate)
+            return candidate
+    return "UTC"
 
 
 def to_local_time(epoch: float, name: str) -> datetime:

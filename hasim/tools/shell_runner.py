@@ -29,7 +29,7 @@ from hasim.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
 from hasim.linux.shell.scripts import BadInterpreterError, parse_shebang, prepare_script
 from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, Sink, collect
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
-from hasim.linux.time_formats import get_timezone
+from hasim.linux.time_formats import get_timezone, resolve_tz_variable
 from hasim.linux.tty import FollowRequest, TerminalInterrupt, TerminalWait, Tty, WaitingProcess
 from hasim.pacemaker.agents.script import ScriptCommand, ScriptRun, set_script_runner
 from hasim.pacemaker.world import MutableCluster, World
@@ -458,7 +458,7 @@ class MachineHost:
             stdin=stdin,
             environment=dict(environment),
             cwd=state.cwd,
-            timezone=get_timezone(stage.timezone),
+            timezone=get_timezone(resolve_tz_variable(environment.get("TZ", stage.timezone))),
             terminal=streams.stdin.terminal,
             stage=stage,
             disk=disk,

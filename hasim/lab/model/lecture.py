@@ -16,6 +16,7 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
+from hasim.host_files import read_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
@@ -94,7 +95,7 @@ class Lecture:
     def load(self, script: ScriptRows | str | Path) -> None:
         """Load another script: rows, or the path of a session file. Raises OSError or SessionError."""
         if isinstance(script, str | Path):
-            self.loads(Path(script).read_text(encoding="utf-8"))
+            self.loads(read_text(str(script)))
         else:
             session = self._state.session
             self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]

@@ -6,6 +6,7 @@ from typing import Any
 import ipywidgets as widgets
 
 from hasim.cib import CibError
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
@@ -114,8 +115,8 @@ class SaveOpenPanel:
     def _uploaded(self, event: dict[str, Any]) -> None:
         for file in event["new"]:
             try:
-                text = bytes(file["content"]).decode("utf-8-sig")
-            except UnicodeDecodeError:
+                text = decode_bytes(bytes(file["content"]))
+            except UnknownEncodingError:
                 self._refuse(translate("keep.not_text", self._lang))
             else:
                 self._open(text)

@@ -9,14 +9,16 @@ from hasim.linux.filesystem import FileType, normalize_path
 from hasim.linux.log import syslog
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt, split_lines
-from hasim.linux.time_formats import DAYS, MONTHS, format_date, to_local_time
+from hasim.linux.time_formats import DAYS, MONTHS, format_date, resolve_tz_variable, to_local_time
 
 
 @command("date")
 def date(context: MachineContext, arguments: list[str]) -> int:
     """date [-u] [+FORMAT] [-d @SECONDS]"""
     parsed = getopt("date", arguments, "ud:RI", ("utc", "date=", "iso-8601"), refused="s= set= r=")
-    name = "UTC" if parsed.has("u", "utc") else context.stage.timezone
+    name = (
+        "UTC" if parsed.has("u", "utc") else resolve_tz_variable(context.environment.get("TZ", context.stage.timezone))
+    )
     date_spec = parsed.get("d") or parsed.get("date")
     if date_spec and not re.fullmatch(r"@\d+|now", date_spec):
         raise CommandUsageError(f"date: hasim does not model this date: {date_spec}", 3)

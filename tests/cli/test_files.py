@@ -1,0 +1,213 @@
+"""How the subcommands read and write files."""
+
+from __future__ import annotations
+
+import bz2
+import gzip
+import io
+import os
+import stat
+import sys
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from hasim import Session, host_files
+from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.cli import main
+from tests.support.cib_xml import cib, primitive
+
+pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX links, pipes and modes")
+
+JAPANESE = "予備のサーバー①"
+CIB = cib(primitive("app", "ocf:pacemaker:Dummy", fake=JAPANESE))
+SESSION = '{"hasim": 1, "scenario": "bare"}\n{"at": "node1", "run": "echo %s"}\n{"fault": "unplug", "node": "node2"}\n'
+SESSION %= JAPANESE
+EDIT = ["crm_attribute", "--name", "x", "--update", "y"]
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("CIB_file", "cib.xml")
+    Path("pengine").mkdir()
+    for name, text in {"cib.xml": CIB, "pengine/pe-input-1": CIB, "s.jsonl": SESSION}.items():
+        Path(name).write_text(text, encoding="utf-8")
+
+
+@pytest.mark.parametrize("link", [None, os.symlink, os.link])
+@pytest.mark.parametrize(
+    ("command", "source"),
+    [
+        ("film s.jsonl -o", "s.jsonl"),
+        ("report s.jsonl -o", "s.jsonl"),
+        ("incident cib.xml -o", "cib.xml"),
+        ("incident pengine -o", "pengine/pe-input-1"),
+        ("crm_mon -1 --output-to", "cib.xml"),
+        ("crm_simulate -x pengine/pe-input-1 -G", "pengine/pe-input-1"),
+        ("crm configure save", "cib.xml"),
+    ],
+)
+def test_input_is_never_overwritten(
+    command: str, source: str, link: Callable[[str, str], None] | None, capsys: pytest.CaptureFixture[str]
+) -> None:
+    before = Path(source).read_bytes()
+    if link:
+        link(source, "alias")
+    assert 73 == main([*command.split(), "alias" if link else f"./{source}"])
+    assert "would overwrite the input" in capsys.readouterr().err
+    assert before == Path(source).read_bytes()
+
+
+WRITERS: dict[str, Callable[[str], object]] = {
+    "film": lambda path: main(["film", "s.jsonl", "-o", path]),
+    "tool": lambda path: main(["crm_mon", "-1", "--output-to", path]),
+    "save": lambda path: Session("bare").save(path),
+}
+
+
+@pytest.mark.parametrize("writer", WRITERS)
+def test_writing_follows_links_and_keeps_the_mode(writer: str) -> None:
+    Path("link").symlink_to("target")
+    WRITERS[writer]("link")
+    assert Path("target").read_bytes()
+    Path("target").write_bytes(b"")
+    Path("target").chmod(0o640)
+    WRITERS[writer]("link")
+    assert Path("link").is_symlink()
+    assert Path("target").read_bytes()
+    assert 0o640 == stat.S_IMODE(Path("target").stat().st_mode)
+
+
+@pytest.mark.parametrize("writer", WRITERS)
+def test_writing_into_a_pipe(writer: str) -> None:
+    WRITERS[writer]("file")
+    os.mkfifo("pipe")
+    with open("pipe", "r+b", buffering=0) as keep_open, open("pipe", "rb") as pipe, ThreadPoolExecutor() as pool:
+        received = pool.submit(pipe.read)
+        try:
+            WRITERS[writer]("pipe")
+        finally:
+            keep_open.close()
+        assert len(Path("file").read_bytes()) == len(received.result())
+    assert Path("pipe").is_fifo()
+
+
+def test_output_to_standard_output_is_only_the_file(capfd: pytest.CaptureFixture[str]) -> None:
+    assert 0 == main(["film", "s.jsonl", "-o", "/dev/stdout"])
+    assert capfd.readouterr().out.rstrip().endswith("</svg>")
+
+
+def test_failed_write_leaves_the_file(monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail(descriptor: int) -> None:
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(os, "fsync", fail)
+    assert 73 == main(EDIT)
+    assert CIB == Path("cib.xml").read_text(encoding="utf-8")
+    assert ["cib.xml", "pengine", "s.jsonl"] == sorted(os.listdir())
+
+
+@pytest.mark.parametrize("module", [bz2, gzip])
+@pytest.mark.parametrize("command", [EDIT, ["pcs", "-f", "cib.xml", "property", "set", "x=y", "--force"]])
+def test_compressed_cib_stays_compressed(module: object, command: list[str]) -> None:
+    Path("cib.xml").write_bytes(module.compress(CIB.encode()))
+    assert 0 == main(command)
+    assert b'name="x"' in module.decompress(Path("cib.xml").read_bytes())
+
+
+def test_new_file_is_compressed_by_its_name() -> None:
+    Session("bare").save("new.jsonl.gz")
+    assert gzip.decompress(Path("new.jsonl.gz").read_bytes()).startswith(b'{"hasim"')
+    assert "bare" == Session.load("new.jsonl.gz").scenario
+
+
+def test_tools_touch_only_the_files_that_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    written: list[str] = []
+    monkeypatch.setattr(host_files, "write_text", lambda path, text: written.append(path))
+    monkeypatch.setattr(os.path, "isdir", lambda path: path in ("/tmp", "/var/lib/pacemaker/cib"))
+    Session("bare").run("node1", "true")  # This registers the programs of the simulated shell.
+    assert 64 == main(["rm", "s.jsonl"])
+    assert 0 == main(["crm", "configure", "simulate"])
+    assert 0 != main(["crm_shadow", "--batch", "--create", "test"])
+    with pytest.raises(PermissionError, match="COROSYNC_MAIN_CONFIG_FILE"):
+        host_files.HostFiles("corosync set totem.token 1").write("/etc/corosync/corosync.conf", "")
+    assert [] == written
+
+
+@pytest.mark.parametrize(
+    "encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "utf-32-be", "cp932"]
+)
+def test_every_command_reads_every_encoding(
+    encoding: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Path("cib.xml").write_bytes(CIB.replace("\n", "\r\n").encode(encoding))
+    Path("s.jsonl").write_bytes(SESSION.encode(encoding))
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(CIB.encode(encoding)), "ascii"))
+    for command in ("cibadmin -Q", "pcs -f cib.xml resource config", "play s.jsonl"):
+        assert 0 == main(command.split())
+        assert JAPANESE in capsys.readouterr().out, command
+    for command in ("why cib.xml app", "crm_simulate -p"):
+        assert 0 == main(command.split())
+        assert "app" in capsys.readouterr().out, command
+    assert JAPANESE in Session.load("s.jsonl").history[0].result.stdout
+
+
+@pytest.mark.parametrize(
+    ("declared", "encoding", "text"),
+    [
+        ("ISO-8859-1", "latin-1", "Größe"),
+        ("EUC-JP", "euc-jp", "予備"),
+        ("Shift_JIS", "cp932", "①"),
+        ("UTF-8", "utf-16", "予備"),
+        ("UTF-16", "utf-8", "予備"),
+        ("UTF-8", "cp932", "予備"),
+        ("base64", "utf-8", "予備"),
+    ],
+)
+def test_xml_declaration(declared: str, encoding: str, text: str) -> None:
+    document = f'<?xml version="1.0" encoding="{declared}"?><cib description="{text}"/>'
+    assert document == decode_bytes(document.encode(encoding))
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        *(text.encode("cp1252") for text in ("général", "Müller", "don’t", "Größe", "Ärger")),
+        "予備のサーバーです".encode("euc-jp"),
+        "あいうえお".encode()[:-1] + b"ab",
+    ],
+)
+def test_other_encodings_are_not_mistaken_for_cp932(data: bytes) -> None:
+    with pytest.raises(UnknownEncodingError):
+        decode_bytes(data)
+
+
+@pytest.mark.parametrize("command", ["why", "check", "play", "report", "film", "incident", "crm_simulate -x"])
+@pytest.mark.parametrize("name", ["/dev/zero", "bomb.bz2", "bomb.gz", "pipe"])
+def test_endless_input_is_rejected(command: str, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(host_files, "MAX_BYTES", 2**16)
+    monkeypatch.setattr(host_files, "PIPE_TIMEOUT", 0)
+    os.mkfifo("pipe")
+    for suffix, module in (("bz2", bz2), ("gz", gzip)):
+        Path(f"bomb.{suffix}").write_bytes(
+            module.compress((SESSION if "p" in command else CIB).encode() + b" " * 2**16)
+        )
+    assert main([*command.split(), name]) not in (0, 70)
+
+
+def test_reading_from_a_pipe(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    def open_pipe() -> str:
+        reader, writer = os.pipe()
+        os.write(writer, CIB.encode())
+        os.close(writer)
+        return f"/dev/fd/{reader}"
+
+    assert 0 == main(["why", open_pipe(), "app"])
+    with pytest.raises(OSError, match="not a regular file"):
+        host_files.read_text(open_pipe(), regular_only=True)
+    monkeypatch.setenv("CIB_file", open_pipe())
+    assert 73 == main(EDIT)
+    assert "cannot be saved" in capsys.readouterr().err
