@@ -9,6 +9,7 @@ from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
     ExitStatus,
     escape_control_characters,
+    print_error,
     report_read_errors,
     use_utf8_output,
 )
@@ -18,6 +19,7 @@ from hasim.cli.input_files import (
     warn_about_mismatch,
 )
 from hasim.linux.time_formats import to_local_time
+from hasim.pacemaker.cluster_status import list_setting_warnings
 from hasim.session import ReplayError, Session, SessionError
 
 EXAMPLES = (
@@ -42,6 +44,8 @@ def run(args: Namespace) -> ExitStatus:
                 _print_transcript(error.partial_session)
             raise
     warn_about_mismatch(args.session, session)
+    for warning in list_setting_warnings(session.initial_world):
+        print_error(f"warning: {warning}")
     if args.json:
         use_utf8_output()
         print(json.dumps([step.to_json() for step in session.history], ensure_ascii=False))

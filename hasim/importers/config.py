@@ -145,7 +145,9 @@ class ImportedConfig:
         """
         if self.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
-        session = Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang, **self.stack_options)
+        # Unlike the constructor, this does not repeat the warnings that are in `notes`.
+        header = {"hasim": 1, "scenario": "own", "dialect": str(self.dialect), "lang": lang, "cib": self.cib.text()}
+        session = Session.from_header(header | self.stack_options)
         self.record_gaps(session)
         return session
 

@@ -14,6 +14,7 @@ from hasim.pacemaker.agents.node_attributes import find_external_attributes, ite
 from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
 from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
 from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.settings import find_unsimulated_settings, group_setting_uses
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
     ADDRESS_AGENTS,
@@ -33,6 +34,7 @@ INCOMPLETE_KEYS: Final = (
     "attribute.unknown",
     "fencing.unknown",
     "corosync.unsupported",
+    "settings.ignored",
 )
 """Notes that make the verdict of ``hasim check`` inconclusive, because part of the configuration has no effect."""
 ASSUMPTION_KEYS: Final = (
@@ -44,6 +46,8 @@ ASSUMPTION_KEYS: Final = (
     "stand-in",
     "units",
     "attribute",
+    "settings.minor",
+    "settings.unverified",
     "tickets",
     "dates",
     "classes",
@@ -135,6 +139,8 @@ def iter_live_notes(cib: Cib) -> Iterator[ImportNote]:
 
 def iter_common_notes(cib: Cib) -> Iterator[ImportNote]:
     """Yield the notes that apply in both import modes."""
+    for key, settings in group_setting_uses(find_unsimulated_settings(cib)).items():
+        yield ImportNote(key, "nvpair", (), {"settings": settings})
     tickets = tuple(element.id for element in cib.constraints.all("rsc_ticket"))
     if tickets:
         yield ImportNote("tickets", "rsc_ticket", tickets)
@@ -247,6 +253,7 @@ _WARNING_KEYS: Final = (
     "nodes.guessed",
     "fencing.unknown",
     "corosync.unsupported",
+    "settings.ignored",
 )
 """The notes about parts of the configuration that were skipped or guessed."""
 

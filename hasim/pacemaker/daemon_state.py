@@ -265,6 +265,8 @@ class ControllerState:
     expects: frozenset[str] = frozenset()
     lost: frozenset[str] = frozenset()
     connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
+    action_limit: int = 0
+    """The node-action-limit that the controller has announced; below 1 for the default."""
 
     run: ActiveTransition | None = None
     transitions: int = 0

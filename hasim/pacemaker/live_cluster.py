@@ -15,6 +15,7 @@ from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.fencing.client import FencerClient
 from hasim.pacemaker.primitive_lookup import find_primitive_reference
 from hasim.pacemaker.remote.router_node import find_router_node
+from hasim.pacemaker.settings import find_unsimulated_settings, format_setting_warnings
 from hasim.pacemaker.unsupported import reject_unsupported
 from hasim.pacemaker.world import MutableCluster
 
@@ -57,6 +58,8 @@ class LiveCluster(FencerClient):
     def __init__(self, stage: MutableCluster, node: str) -> None:
         self.stage = stage
         self.local = node
+        self.warn: Callable[[str], object] = lambda _: None
+        """Receives a warning when a change adds a setting that is not simulated."""
 
     @property
     def node(self) -> str:  # type: ignore[override]
@@ -83,6 +86,10 @@ class LiveCluster(FencerClient):
         self._require_cib()
         if cib.configuration is not get_cib(self.stage, self.node).configuration:
             reject_unsupported(cib, self.stage.machines[self.node], self.stage.stub_agents)
+            known = find_unsimulated_settings(get_cib(self.stage, self.node))
+            added = {use: support for use, support in find_unsimulated_settings(cib).items() if use not in known}
+            for warning in format_setting_warnings(added):
+                self.warn(warning)
         if wait := get_delivery_delay(self.stage, self.node):
             before = get_cib(self.stage, self.node)
             self.stage.wait(wait)

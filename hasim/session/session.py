@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import deepcopy
@@ -149,6 +150,11 @@ class Session(VerbMixin):
     ValueError
         If an argument is invalid.
 
+    Warns
+    -----
+    UserWarning
+        If the initial configuration has a setting that is not simulated.
+
     Examples
     --------
     >>> session = Session("tutorial")
@@ -193,6 +199,8 @@ class Session(VerbMixin):
             **{name: value for name, value in options.items() if value is not None},
         }
         self._initialize(header)
+        if lines := cluster_status.list_setting_warnings(self.world, lang):
+            warnings.warn("\n".join(lines), stacklevel=2)
 
     @classmethod
     def from_config(

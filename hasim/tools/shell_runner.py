@@ -379,6 +379,8 @@ class MachineHost:
         """Run a registered program and return its exit status."""
         spend(_PROGRAM)
         cluster, file = self._connect(environment, state)
+        if isinstance(cluster, LiveClusterConnection):
+            cluster.warn = lambda warning: streams.err(f"hasim: warning: {warning}\n")
         context = self.make_context(streams, stdin, environment, state, cluster)
         name = arguments[0].rpartition("/")[2]
         if seconds := get_startup_latency(name):

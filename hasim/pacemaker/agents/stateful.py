@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
 from hasim.pacemaker.daemons import attributes
 
@@ -86,7 +86,10 @@ class Stateful(ResourceAgent):
         return ActionResult(OK, after=20)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
-        """Ignore notifications."""
+        """Ignore notifications, after sleeping for `notify_delay` seconds."""
+        delay = call.parameters.get("notify_delay", "")
+        if delay.isdecimal() and int(delay) and not call.phase:
+            return ActionPending("slept", int(delay) * 1000)
         return ActionResult(OK, after=20)
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:

@@ -79,6 +79,8 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         )
     if executor.submit(stage, node, request, known=known) < 0:
         confirm(stage, dc, run.number, action.id, failed=True)
+    elif executor.is_postponed(request):
+        confirm(stage, dc, run.number, action.id)
 
 
 def _describe_operation(request: OperationRequest) -> str:

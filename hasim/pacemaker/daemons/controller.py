@@ -7,8 +7,13 @@ from hashlib import md5
 
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
+from hasim.cib.ids import ElementIdIndex
+from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
+from hasim.cib.rule import RuleContext
+from hasim.cib.value_parsing import parse_integer
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
+from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
@@ -17,6 +22,7 @@ from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, get_cib, store
 from hasim.pacemaker.daemons.membership_log import log_initial_membership
 from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.pacemaker.settings import NEWER_NAMES
 from hasim.pacemaker.world import MutableCluster
 
 STARTUP, RETRY = 130, 1100
@@ -87,13 +93,24 @@ def find_dc(stage: MutableCluster, node: str) -> str:
 
 
 def get_cluster_option(stage: MutableCluster, node: str, name: str, default: str) -> str:
-    """Return the value of a cluster property in the node's copy of the CIB."""
+    """Return the effective value of a cluster property in the node's copy of the CIB, under either of its names."""
     cib = stage.stacks[node].cib
-    for group in cib.crm_config.all("cluster_property_set") if cib else []:
-        for pair in group.all("nvpair"):
-            if pair.get("name") == name:
-                return pair.get("value") or default
-    return default
+    if cib is None:
+        return default
+    context = RuleContext(int(stage.now), ElementIdIndex(cib.root), zone=get_timezone(stage.timezone))
+    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    return values.get(NEWER_NAMES.get(name, name)) or values.get(name) or default
+
+
+def announce_action_limit(stage: MutableCluster, node: str) -> None:
+    """Fix a controller's node-action-limit at the configured value.
+
+    A controller tells the DC its limit after it has started, and again only when its load changes, which never happens
+    here (`throttle_send_command` in daemons/controld/controld_throttle.c).
+    """
+    set_controller(
+        stage, node, action_limit=parse_integer(get_cluster_option(stage, node, "node-action-limit", "0")) or 0
+    )
 
 
 @on(events.ControllerStarted)
@@ -134,6 +151,7 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerReady
     if not corosync.conf.provider or not corosync.conf.votes:
         log(stage, node, "do_started", "Delaying start, no membership data (0000000000100000)")
         return
+    announce_action_limit(stage, node)
     log_initial_membership(stage, node)
     log(stage, node, "do_started", "Pacemaker controller successfully started and accepting connections")
     set_state(stage, node, "S_PENDING")

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.cib.value_parsing import parse_integer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.packages.executables import AGENTS
@@ -40,6 +41,8 @@ INSUFFICIENT_PRIVILEGES = 4
 """The exit status for an agent's file that is not executable."""
 REAPED = 3
 """Time in ms from an operation's timeout until its agent has been killed."""
+LONG_START_DELAY = 300_000
+"""The longest start delay in ms that a transition waits for (`START_DELAY_THRESHOLD` in the controller)."""
 REGISTRATION = 3
 """How many call ids are used up before the first operation of a resource."""
 
@@ -76,12 +79,28 @@ def submit(stage: MutableCluster, node: str, request: OperationRequest, *, known
     call = executor.next_call + (0 if known else REGISTRATION)
     request = replace(request, call=call)
     executor = replace(executor, next_call=call + 1)
-    if request.resource in executor.in_flight:
+    if is_postponed(request):
+        stage.cancel(executor.recurring.get(request.name, RecurringMonitor(request)).event)
+        delay = _get_start_delay(request)
+        number = stage.schedule(delay, events.MonitorDue(request.name), node)
+        waiting = RecurringMonitor(request, number, ran=stage.time + delay)
+        update_stack(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: waiting}))
+    elif request.resource in executor.in_flight:
         update_stack(stage, node, executor=replace(executor, queue=(*executor.queue, request)))
     else:
         update_stack(stage, node, executor=executor)
         _begin(stage, node, request)
     return call
+
+
+def _get_start_delay(request: OperationRequest) -> int:
+    """Return the delay in ms that the scheduler derived from start-delay or interval-origin."""
+    return parse_integer(request.meta.get("CRM_meta_start_delay")) or 0
+
+
+def is_postponed(request: OperationRequest) -> bool:
+    """Return whether a recurring operation starts so late that its transition does not wait for the first result."""
+    return request.interval > 0 and _get_start_delay(request) > LONG_START_DELAY
 
 
 def resume_recurring(stage: MutableCluster, node: str, request: OperationRequest, rc: int, status: int) -> None:
@@ -144,7 +163,14 @@ def unregister(stage: MutableCluster, node: str, resource: str) -> None:
 
 
 def _begin(stage: MutableCluster, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
-    _advance(stage, node, InFlightOperation(request, stage.time, 0, "", repeat))
+    """Run an operation; its first run waits for the start delay, which does not count towards the timeout."""
+    delay = 0 if repeat else _get_start_delay(request)
+    flight = InFlightOperation(request, stage.time + delay, 0, "", repeat)
+    if delay:
+        number = stage.schedule(delay, events.AgentStepDue(request.resource), node)
+        _set_in_flight(stage, node, replace(flight, event=number))
+    else:
+        _advance(stage, node, flight)
 
 
 def _advance(stage: MutableCluster, node: str, flight: InFlightOperation) -> None:

@@ -32,31 +32,40 @@ from hasim.pacemaker.daemons.scheduler_log import log_decision, log_terminated
 from hasim.pacemaker.records import BanRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.scheduler.decide import Decision, schedule
 from hasim.pacemaker.scheduler.history.failcount import fail_count
+from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary import ResourceRow
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
+RECHECK = 900_000
+"""The default of cluster-recheck-interval in ms."""
 MARGIN = 150
 """Time in ms from the time that the scheduler gave to the recheck, as measured."""
 
 
 def plan_recheck(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
-    """Schedule the next recheck if the last decision will change by the passing of time alone.
+    """Schedule the next recheck if it can lead to another decision than the last one.
 
-    Pacemaker also runs the scheduler after every cluster-recheck-interval. That is left out here if nothing depends on
-    time, since it changes nothing. In dialect 1.1 the interval is all that counts; since 2.0 the scheduler gives the
-    exact time.
+    Pacemaker runs the scheduler after every cluster-recheck-interval. That is left out here unless the decision depends
+    on time, or stops a resource because of multiple-active=stop_only, which the next decision starts again. In dialect
+    1.1 the interval is all that counts; since 2.0 the scheduler gives the exact time.
     """
     stage.cancel(get_controller(stage, dc).recheck)
     set_controller(stage, dc, recheck=0)
-    by = cluster.recheck_by
-    if by is None:
-        return
-    wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or 900_000
-    if stage.dialect.rechecks_in_time:
-        wait = min(wait, max(0, int((by - stage.now) * 1000)) + MARGIN)
-    set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
+    if cluster.recheck_by is not None and stage.dialect.rechecks_in_time:
+        schedule_recheck(stage, dc, max(0, int((cluster.recheck_by - stage.now) * 1000)) + MARGIN)
+    elif cluster.recheck_by is not None or any(
+        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
+    ):
+        schedule_recheck(stage, dc)
+
+
+def schedule_recheck(stage: MutableCluster, dc: str, within: int | None = None) -> None:
+    """Replace the pending recheck by one after cluster-recheck-interval, or after `within` ms if that is sooner."""
+    wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or RECHECK
+    stage.cancel(get_controller(stage, dc).recheck)
+    set_controller(stage, dc, recheck=stage.schedule(min(wait, within or wait), events.RecheckDue(), dc))
 
 
 MAX_ENTRIES: Final = 64
@@ -89,13 +98,15 @@ CONFIRM = 6
 """Time in ms from a result until the actions that waited for it start."""
 PARALLEL = 4
 """The default of node-action-limit: twice the number of cores, which is two here."""
+_UNDELAYED = ("Cluster recheck", "Peer Cancelled")
+"""The reasons for a run of the scheduler after a recheck and after a join."""
 
 
 def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
     """Abort the current transition: start none of its remaining actions, and run the scheduler again.
 
     The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
-    later event, has to start it.
+    later event, has to start it. transition-delay is added unless the controller itself asks for the run.
     """
     if not is_dc(stage, dc):
         return
@@ -107,7 +118,11 @@ def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCU
         set_controller(stage, dc, run=replace(controller.run, aborted=reason))
         stage.schedule(0, events.GraphExecutionDue(), dc)
     if delay is not None:
-        _schedule_calculation(stage, dc, delay)
+        _schedule_calculation(stage, dc, delay + (0 if reason in _UNDELAYED else _get_transition_delay(stage, dc)))
+
+
+def _get_transition_delay(stage: MutableCluster, dc: str) -> int:
+    return parse_duration(get_cluster_option(stage, dc, "transition-delay", "0"))
 
 
 def _schedule_calculation(stage: MutableCluster, dc: str, delay: int) -> None:
@@ -231,17 +246,18 @@ def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> Active
 
 @dataclass(frozen=True, slots=True)
 class _ActionLimits:
-    """How many operations, and how many migrations, may run on one node; a migration limit below 1 is none."""
+    """How many operations, and how many migrations, may run on each node; a migration limit below 1 is none."""
 
-    operations: int
+    operations: dict[str, int]
     migrations: int
 
     @classmethod
     def from_cluster(cls, stage: MutableCluster, dc: str) -> _ActionLimits:
-        """Read the limits from the cluster properties."""
-        operations = parse_integer(get_cluster_option(stage, dc, "node-action-limit", "0")) or 0
+        """Read the limits that the controllers have announced, and the migration limit."""
+        controllers = {name: stack.controller for name, stack in stage.stacks.items() if stack.controller}
+        operations = {name: state.action_limit for name, state in controllers.items() if state.action_limit > 0}
         migrations = parse_integer(get_cluster_option(stage, dc, "migration-limit", "-1")) or 0
-        return cls(operations if operations > 0 else PARALLEL, migrations)
+        return cls(operations, migrations)
 
 
 @dataclass(slots=True)
@@ -283,7 +299,8 @@ def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionL
     moving = crowds.migrations.get(host, 0)
     if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
         return True
-    return 0 < batch <= sum(crowds.operations.values()) or crowds.operations.get(host, 0) >= limits.operations
+    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, PARALLEL)
+    return is_full or 0 < batch <= sum(crowds.operations.values())
 
 
 def _start(stage: MutableCluster, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
@@ -353,6 +370,6 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
         pending.node == dc for pending in stage.list_pending(events.JoinRoundEndDue, events.ElectionCountDue)
     ):
         set_state(stage, dc, "S_POLICY_ENGINE")
-        _schedule_calculation(stage, dc, CONFIRM)
+        _schedule_calculation(stage, dc, CONFIRM + _get_transition_delay(stage, dc))
     elif not run.aborted:
         set_state(stage, dc, "S_IDLE")

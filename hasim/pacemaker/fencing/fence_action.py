@@ -19,7 +19,7 @@ from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
 from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, list_controllers, log
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.daemons.transition_engine import abort, confirm
+from hasim.pacemaker.daemons.transition_engine import abort, confirm, schedule_recheck
 from hasim.pacemaker.fencing.operation import GAVE_UP, NO_DEVICE, request
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 from hasim.pacemaker.records import FencedAliveRecord, PanicRecord
@@ -151,6 +151,8 @@ def _handle_failure(stage: MutableCluster, dc: str, operation: FenceOperation, t
         )
     confirm(stage, dc, transition, action, failed=True)
     _stop_transition(stage, dc, restart=not hopeless)
+    if failures >= most and not get_controller(stage, dc).recheck:
+        schedule_recheck(stage, dc)  # every recheck makes one more attempt
 
 
 def _stop_transition(stage: MutableCluster, dc: str, *, restart: bool) -> None:

@@ -8,17 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Element
-from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import daemon_state, events
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
-from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, list_controllers, log
+from hasim.pacemaker.daemons.controller import find_dc, list_controllers, log
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import get_history, store_result
-from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
+from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on, schedule_recheck
 from hasim.pacemaker.records import JoinRecord, NodeLossRecord
 from hasim.pacemaker.remote import daemon
 from hasim.pacemaker.remote.router_node import is_linked, is_remote
@@ -27,7 +26,6 @@ from hasim.pacemaker.world import MutableCluster
 NOT_CONNECTED = 8
 """The execution status of operations whose results were lost with the connection."""
 DROPPED = "Action was pending when executor connection was dropped"
-RECHECK = 900_000
 LATE = 30
 """Time in ms from the result of an operation until its fail count has reached the CIB, as measured."""
 
@@ -149,14 +147,7 @@ def mark_node_down(stage: MutableCluster, host: str, node: str, *, erase: bool =
     if dc:
         fail_actions_on(stage, dc, node)
         if shutdown:
-            _schedule_recheck(stage, dc)
-
-
-def _schedule_recheck(stage: MutableCluster, dc: str) -> None:
-    """Schedule a recheck, at which the scheduler tries to reconnect to a node that has left."""
-    wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or RECHECK
-    stage.cancel(daemon_state.get_controller(stage, dc).recheck)
-    daemon_state.set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
+            schedule_recheck(stage, dc)  # the scheduler then tries to reconnect
 
 
 def record_fencing(stage: MutableCluster, dc: str, node: str) -> bool:

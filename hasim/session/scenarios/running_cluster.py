@@ -14,7 +14,7 @@ from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
 from hasim.pacemaker.agents import import_all as every_agent
 from hasim.pacemaker.corosync.conf import AUTHKEY, read_conf
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
-from hasim.pacemaker.daemons.controller import find_dc
+from hasim.pacemaker.daemons.controller import announce_action_limit, find_dc, list_controllers
 from hasim.pacemaker.daemons.election import put_property
 from hasim.pacemaker.records import OperationResultRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.settle import settle
@@ -159,6 +159,8 @@ def commit_config(stage: MutableCluster, cib: Cib) -> None:
         raise CibError(f"<{element.tag}> has the id {element.id!r}: an id has letters, digits, '.', '-' and '_' only")
     reject_unsupported(cib, stage.machines[first], stage.stub_agents)
     update_configuration(stage, first, cib, "cibadmin", "root")
+    for node in list_controllers(stage, first):  # as if the cluster had started with this configuration
+        announce_action_limit(stage, node)
 
 
 def adopt_config(stage: MutableCluster, imported: Cib) -> Cib:

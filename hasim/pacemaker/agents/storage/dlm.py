@@ -47,8 +47,7 @@ class Controld(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def _is_fencing_enabled(self, call: AgentCall) -> bool:
-        old = get_cluster_option(call.stage, call.node, "stonith-enabled", "true")
-        return is_true(get_cluster_option(call.stage, call.node, "fencing-enabled", old))
+        return is_true(get_cluster_option(call.stage, call.node, "stonith-enabled", "true"))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""
