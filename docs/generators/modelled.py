@@ -30,8 +30,8 @@ PACKAGE = Path(hasim.__file__).parent
 HEAD = """\
 # What is and is not modelled
 
-What hasim does not model it refuses by name, in one line and with exit status 3; it never answers wrong in silence.
-This page says what that comes to. It is generated from the conformance results and from the code: `python -m
+hasim rejects a feature that it does not simulate with exit status 3, and warns about a [setting](settings.md) that it
+does not simulate. This page lists the limits. It is generated from the conformance results and from the code: `python -m
 docs.generators.modelled`.
 
 ## The scheduler
@@ -77,6 +77,7 @@ Such a configuration can still be [decided about](your-own-cluster.md). Of the r
 | SBD with up to three shared disks and without one, watchdogs, nodes that reset themselves | kernel dumps, disks that answer slowly |
 | a clock that moves only with the session | the wall clock |
 
+[A table](settings.md) shows how far each cluster property and meta-attribute is simulated, and which cause a warning.
 Which keys of `corosync.conf` are honoured, harmless or refused is [a table of its own](corosync-conf.md). Durations are
 compared with those of a [recorded real cluster](timelines.md).
 

@@ -265,6 +265,8 @@ class ControllerState:
     expects: frozenset[str] = frozenset()
     lost: frozenset[str] = frozenset()
     connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
+    escalated: bool = False
+    """Whether it exits without the DC's permission, which the DC treats as a failure."""
     action_limit: int = 0
     """The node-action-limit that the controller has announced; below 1 for the default."""
 

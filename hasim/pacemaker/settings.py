@@ -86,6 +86,10 @@ _UNVERIFIED, _MINOR, _IGNORED = SettingSupport.UNVERIFIED, SettingSupport.MINOR,
 _REMOVED_IN_2 = "Removed in Pacemaker 2.0."
 _REMOVED_IN_3 = "Removed in Pacemaker 3.0."
 _NO_TIMEOUT = "Simulated elections and joins never time out."
+_STUCK_CANCEL = (
+    "Known difference: in Pacemaker 2.1.5, entering maintenance mode blocks the transition if a monitor is delayed by "
+    "more than five minutes and has not run yet."
+)
 _ALL_INPUTS = "All scheduler inputs are kept."
 
 _PROPERTIES = (
@@ -173,7 +177,8 @@ _RESOURCE_META = (
 )
 
 _OPERATION_META = (
-    *_list_recorded("delayed-monitor", "name interval interval-origin start-delay"),
+    *_list_recorded("delayed-monitor", "name interval"),
+    *_list_recorded("delayed-start", "start-delay", _STUCK_CANCEL),
     *_list_recorded("disabled-monitor", "enabled"),
     *_list_recorded("on-fail-demote", "role on-fail on-fail=demote"),
     *_list_recorded("on-fail-fence", "on-fail=fence"),
@@ -183,6 +188,7 @@ _OPERATION_META = (
     *_list_recorded("real-sessions/on-fail", "on-fail=block on-fail=ignore on-fail=stop"),
     *_list_recorded("real-sessions/start-on-fail", "on-fail=standby"),
     *_list_settings(_INFORMATIONAL, "description"),
+    *_list_settings(_UNVERIFIED, "interval-origin", _STUCK_CANCEL),
     *_list_settings(_IGNORED, "can_fail", _REMOVED_IN_3, "false"),
     *_list_settings(_IGNORED, "requires", f"{_REMOVED_IN_2} Use the resource meta-attribute."),
 )

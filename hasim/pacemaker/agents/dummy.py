@@ -20,6 +20,7 @@ class Dummy(ResourceAgent):
     """ocf:pacemaker:Dummy: a resource that is only a state file. Deleting the file makes it fail."""
 
     directory = "/run"
+    drops_instance_number = True
     parameters: tuple[str, ...] = ("state", "passwd", "fake", "op_sleep", "fail_start_on", "envfile")
     reloadable = frozenset({"passwd", "fake", "op_sleep", "fail_start_on", "envfile"})
 
@@ -33,7 +34,10 @@ class Dummy(ResourceAgent):
         return machine.find_file(self.state_file(machine, parameters)) is not None
 
     def _path(self, call: AgentCall) -> str:
-        return self.state_file(call.machine, {**call.parameters, "#id": call.request.resource})
+        name = call.request.resource
+        if self.drops_instance_number and call.request.meta.get("CRM_meta_globally_unique") != "true":
+            name = name.partition(":")[0]  # also for a removed instance of a unique clone, whose file is left behind
+        return self.state_file(call.machine, {**call.parameters, "#id": name})
 
     def _is_up(self, call: AgentCall) -> bool:
         return call.machine.find_file(self._path(call)) is not None
@@ -105,6 +109,7 @@ class HeartbeatDummy(Dummy):
     """ocf:heartbeat:Dummy: a state file, elsewhere than that of the other Dummy."""
 
     directory = "/run/resource-agents"
+    drops_instance_number = False
     parameters = ("state", "fake")
     reloadable = frozenset({"fake"})
 

@@ -231,6 +231,7 @@ def escalate(stage: MutableCluster, event: ScheduledEvent[events.ShutdownEscalat
     """
     controller = stage.stacks[event.node].controller
     if controller is not None and controller.pid == event.data.pid:
+        set_controller(stage, event.node, escalated=True)
         stage.schedule(EXIT, events.ControllerExitDue(controller.pid), event.node)
 
 

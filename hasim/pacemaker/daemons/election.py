@@ -367,7 +367,7 @@ def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.Contr
     dc = find_dc(stage, node)
     if dc:
         if gone.joined:
-            record_node_loss(stage, dc, node, process_only=True, orderly=gone.stopping)
+            record_node_loss(stage, dc, node, process_only=True, orderly=gone.stopping and not gone.escalated)
         return
     if any(get_controller(stage, name).dc == node for name in rest):
         for name in rest:

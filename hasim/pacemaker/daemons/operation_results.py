@@ -14,7 +14,7 @@ from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, log
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import describe_rc, is_failure
-from hasim.pacemaker.daemons.transition_engine import abort, confirm
+from hasim.pacemaker.daemons.transition_engine import abort, confirm, schedule_recheck
 from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.world import MutableCluster
@@ -35,7 +35,13 @@ def process_result(stage: MutableCluster, event: ScheduledEvent[events.Operation
     controller = get_controller(stage, dc)
     run = controller.run
     current = run is not None and uuid == controller.uuid and int(transition) == run.number
-    current = current and run is not None and int(action) not in run.confirmed and not outcome.repeat
+    if current and outcome.repeat:
+        # The DC ignores further results of a confirmed action until its transition ends (`process_graph_event`), so
+        # there is no fail count, and only the next run of the scheduler sees the change.
+        if not controller.recheck:
+            schedule_recheck(stage, dc)
+        return
+    current = current and run is not None and int(action) not in run.confirmed
     bad = is_failure(outcome)
     ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
     if bad:

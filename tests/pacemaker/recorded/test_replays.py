@@ -1,6 +1,6 @@
 """Sessions that real nodes have played go the same way in the simulation, state by state and word by word.
 
-Some are random, some were predicted by `hasim check`; those with Pacemaker Remote nodes were written.
+Some are random, some were predicted by `hasim check`; those about remote nodes and settings were written.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import pytest
 from scripts.real_nodes.compare import find_differences
 from tests.support import ROOT
 
-FOLDERS = ("random-sessions", "predicted-outages", "remote-sessions")
+FOLDERS = ("random-sessions", "predicted-outages", "remote-sessions", "setting-sessions")
 RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "data" / name).glob("*.session.jsonl"))]
 
 
