@@ -19,13 +19,14 @@ from hasim.i18n import format_list, translate
 from hasim.importers.scheduler_forecast import read_roles, simulate_startup, simulate_until_idle
 from hasim.linux.world import EventRecord
 from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker.agents.ocf import OK, PROMOTED
 from hasim.pacemaker.daemons.status_edits import put_attribute
 from hasim.pacemaker.records import FenceFailureRecord, FenceSuccessRecord, OperationResultRecord, TransitionRecord
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.settle import settle
-from hasim.session.scenarios.restore_status import unpack_recorded_status
+from hasim.session.scenarios.recorded_status import unpack_recorded_status
 
 OBSERVATION_MS: Final = 60_000
 """How long the cluster runs before it is left to settle."""
@@ -255,7 +256,11 @@ class ForecastComparison:
         return None
 
     def _list_failures(self, records: Iterable[EventRecord]) -> list[OperationResultRecord]:
-        return [record for record in records if isinstance(record, OperationResultRecord) and record.failed]
+        """Return the failed operations; a probe that finds a resource active is not one."""
+        failed = (record for record in records if isinstance(record, OperationResultRecord) and record.failed)
+        return [
+            item for item in failed if item.interval or item.operation != "monitor" or item.rc not in (OK, PROMOTED)
+        ]
 
     def _is_known(self, record: OperationResultRecord) -> bool:
         """Return whether the file records a failure of the same resource."""

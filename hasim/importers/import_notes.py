@@ -23,7 +23,7 @@ from hasim.session.scenarios.host_requirements import (
     get_agent_name,
     list_parameter_values,
 )
-from hasim.session.scenarios.restore_status import unpack_recorded_status
+from hasim.session.scenarios.recorded_status import unpack_recorded_status
 
 MAX_LISTED_IDS: Final = 6
 """Ids listed per note; the rest are only counted."""

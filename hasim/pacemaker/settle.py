@@ -26,7 +26,7 @@ BACKGROUND = frozenset(
 
 
 def settle(stage: MutableCluster) -> bool:
-    """Run until there is no activity and every recurring monitor has run once; return False at the time limit.
+    """Run until there is no activity and every recurring monitor has run once; return False if busy at the limit.
 
     Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
     attributes, but not expiring failures, rechecks and clients.
@@ -41,7 +41,7 @@ def settle(stage: MutableCluster) -> bool:
             return True
         if due > begun + LIMIT:
             stage.run_until(begun + LIMIT)
-            return False
+            return not busy_now  # An idle cluster can have a monitor whose interval exceeds the limit.
         stage.step()
     return True
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from hasim.linux.machine import Machine
 from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
-from hasim.pacemaker.daemons import attributes
+from hasim.pacemaker.agents.promotion_score import has_imported_score, set_promotion_score
 
 DURATION = 60
 PROMOTED_WORDS = ("master", "promoted")
@@ -47,7 +47,8 @@ class Stateful(ResourceAgent):
         return ActionResult(OK, after=DURATION)
 
     def _score(self, call: AgentCall, score: str | None) -> None:
-        attributes.update(call.stage, call.node, call.node, f"master-{call.request.resource}", score)
+        if not has_imported_score(call):
+            set_promotion_score(call, score)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED, OK if unpromoted, NOT_RUNNING without a state file, ERROR if its content is unknown."""

@@ -22,9 +22,12 @@ from hasim.linux.process import Process, kill, spawn
 from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.pacemaker.agents.node_attributes import find_published_attribute
 from hasim.pacemaker.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
+from hasim.pacemaker.agents.promotion_score import has_imported_score, set_promotion_score
 from hasim.pacemaker.agents.storage_prerequisites import check_prerequisites, find_dependent_processes
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.remote.guest import INSIDE, read_container_spec, read_guest_spec
+from hasim.pacemaker.remote.router_node import find_router_node
+from hasim.pacemaker.scheduler.unpack.bundle_config import read_bundle
 from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource
 
 QUICK, START, STOP, TURN = 50, 500, 300, 200
@@ -69,7 +72,7 @@ class StubAgent(ResourceAgent):
                 if promoted is None
                 else _read_promotion_score(call.stage.imported_status.promotion.get(resource), call.node, promoted)
             )
-            attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
+            set_promotion_score(call, score)
 
     def _publish_attribute(self, call: AgentCall, *, running: bool) -> None:
         """Update the node attribute of a monitoring agent. A recorded measurement overrides the healthy value."""
@@ -96,7 +99,8 @@ class StubAgent(ResourceAgent):
         if process is None:
             return ActionResult(NOT_RUNNING, after=QUICK)
         promoted = bool(process.data.get("promoted"))
-        self._update_score(call, promoted)
+        if not has_imported_score(call):
+            self._update_score(call, promoted)
         self._publish_attribute(call, running=True)
         return ActionResult(PROMOTED if promoted else OK, after=QUICK)
 
@@ -226,7 +230,7 @@ def _parse_score(score: str) -> int:
 
 def _find_promotable(call: AgentCall) -> Mapping[str, int]:
     """All primitives in promotable clones, from the node's copy of the CIB, with how many may be promoted at once."""
-    cib = call.stage.stacks[call.node].cib
+    cib = call.stage.stacks[find_router_node(call.stage, call.node) or call.node].cib
     return _read_promoted_max(cib.resources) if cib is not None else {}
 
 
@@ -240,4 +244,7 @@ def _read_promoted_max(resources: Element) -> Mapping[str, int]:
         if clone.tag == "clone" and is_true(meta.get("promotable")):
             most = parse_score(meta.get("promoted-max") or meta.get("master-max"), 1)
             limits.update({inner.id: most for inner in clone.walk() if inner.tag == "primitive"})
+    for bundle in filter(None, map(read_bundle, resources.all("bundle"))):
+        if bundle.promoted_max and bundle.primitive is not None:
+            limits[bundle.primitive.id] = bundle.promoted_max
     return limits

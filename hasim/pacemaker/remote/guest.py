@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
 
 from hasim.linux.events import MachineOff, ProcessEnded, ProcessStarted
 from hasim.linux.fast_replace import replace
@@ -122,7 +123,10 @@ def _install(stage: MutableCluster, host: str, inside: GuestMachineSpec) -> None
     if inside.port:
         machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=stage.now)
     address = _choose_address(stage, host, inside)
-    stage.machines[inside.name] = replace(machine, interfaces=_build_interfaces(machine, address), booted=0)
+    others = (
+        () if inside.container else tuple(_attach_to_network(stage, card, address) for card in machine.interfaces[2:])
+    )
+    stage.machines[inside.name] = replace(machine, interfaces=(*_build_interfaces(machine, address), *others), booted=0)
     stage.stacks.setdefault(inside.name, NodeDaemonStates())
     stage.network = replace(stage.network, addresses={**stage.network.addresses, inside.name: address})
     if lookup_hosts_file(stage, host, inside.name) is None and not inside.container:
@@ -137,6 +141,19 @@ def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface,
     broadcast = f"{address.rpartition('.')[0]}.255"
     own = InterfaceAddress(address, 24, broadcast, card.name, permanent=True)
     return loopback, NetworkInterface(card.name, mac, (own,))
+
+
+def _attach_to_network(stage: MutableCluster, card: NetworkInterface, main_address: str) -> NetworkInterface:
+    """Return a virtual machine's counterpart of a further card of its host, with free addresses in its networks."""
+    taken = {address for machine in stage.machines.values() for address in machine.addresses} | stage.network.hosts
+    addresses = []
+    for own in card.addresses:
+        first, last = IPv4Network(f"{own.ip}/{own.prefix}", strict=False)[1], IPv4Address(own.ip)
+        candidates = (str(IPv4Address(number)) for number in range(int(last), int(first) - 1, -1))
+        if own.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
+            addresses.append(replace(own, ip=free))
+    mac = f"{card.mac[:9]}fe:" + ":".join(f"{int(part):02x}" for part in main_address.split(".")[2:])
+    return NetworkInterface(card.name, mac, tuple(addresses))
 
 
 def _choose_address(stage: MutableCluster, host: str, inside: GuestMachineSpec) -> str:

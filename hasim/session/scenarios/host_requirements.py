@@ -10,8 +10,13 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.cib.timestamp import read_timestamp
 from hasim.pacemaker.agents import format_agent_name, list_agents
 from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.scheduler.unpack.bundle_config import address_element, read_bundle
+from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.session.scenarios.agent_selection import find_unsuitable_agents
+from hasim.session.scenarios.recorded_status import unpack_recorded_status
 
 SOFTWARE_FENCE_AGENTS: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
 """Fence agents that need no hardware."""
@@ -62,9 +67,10 @@ class HostRequirements:
     """The requirements of a configuration on its servers."""
 
     def __init__(self, cib: Cib) -> None:
-        self.primitives = [
-            primitive for primitive in list_primitives(cib) if primitive.get("class") and primitive.get("type")
-        ]
+        status = unpack_recorded_status(cib, read_timestamp(cib))
+        primitives = [*list_primitives(cib), *_iter_bundle_addresses(cib), *_iter_orphans(status)]
+        self.primitives = [primitive for primitive in primitives if primitive.get("class") and primitive.get("type")]
+        self._unsuitable = find_unsuitable_agents(status) if status is not None else set()
 
     @cached_property
     def stub_agents(self) -> frozenset[str]:
@@ -76,6 +82,8 @@ class HostRequirements:
         )
 
     def _is_simulated(self, agent: str) -> bool:
+        if agent in self._unsuitable or any(map(_launches_guest, self._select_by_agent(agent))):
+            return False
         kind, _, name = agent.partition(":")
         if kind in ("systemd", "service"):
             return UNIT_NAME.fullmatch(name) is not None and not name.endswith(NON_SERVICE_SUFFIXES)
@@ -133,6 +141,27 @@ class HostRequirements:
         heuristics = (word.strip() for text in lists for word in text.split(","))
         devices = (text for device in fences for text in list_parameter_values(device, "ip", "ipaddr"))
         return frozenset({*pinged, *heuristics, *devices} - {""})
+
+
+def _iter_bundle_addresses(cib: Cib) -> Iterator[Element]:
+    """Yield the IP address resources that bundles imply."""
+    for bundle in filter(None, map(read_bundle, cib.resources.all("bundle"))):
+        yield from (address_element(bundle, number, ip) for number, ip in enumerate(bundle.addresses) if ip)
+
+
+def _iter_orphans(status: WorkingSet | None) -> Iterator[Element]:
+    """Yield a primitive without parameters for each resource that is active but no longer configured."""
+    for leaf in status.leaves() if status is not None else ():
+        if leaf.removed and leaf.active_on and leaf.parent is None and not leaf.is_remote_connection:
+            agent = {"class": leaf.agent_class, "provider": leaf.provider, "type": leaf.type}
+            yield Element("primitive", {"id": leaf.id, **agent})
+
+
+def _launches_guest(primitive: Element) -> bool:
+    """Return whether a resource runs a guest node. Among the agents that fit any server, only a stub can."""
+    return any(
+        pair.get("name") == "remote-node" for block in primitive.all("meta_attributes") for pair in block.children
+    )
 
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:

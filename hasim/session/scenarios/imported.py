@@ -25,7 +25,8 @@ from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.header_validation import ScenarioOptions, register_scenario
 from hasim.session.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
-from hasim.session.scenarios.restore_status import find_recorded_dc, restore_status, unpack_recorded_status
+from hasim.session.scenarios.recorded_status import unpack_recorded_status
+from hasim.session.scenarios.restore_status import find_recorded_dc, restore_status
 from hasim.session.scenarios.running_cluster import apply_initial_config, start_cluster
 
 UNIT_TEXT = "[Unit]\nDescription={name} (a stand-in that does nothing)\n\n[Service]\nType=simple\nExecStart={program}\n"

@@ -7,16 +7,16 @@ histories are then installed atomically, after which the scheduler takes over.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.cib.status import HistoryEntry
 from hasim.cib.value_parsing import is_true
 from hasim.linux.power import power_off, shut_down
-from hasim.pacemaker.agents import NOT_INSTALLED, NOT_RUNNING, ActionPending, AgentCall, find_agent
+from hasim.linux.services import systemd
+from hasim.pacemaker.agents import NOT_INSTALLED, ActionPending, AgentCall, find_agent
+from hasim.pacemaker.agents.ocf import OK, PROMOTED
 from hasim.pacemaker.corosync.totem import set_expected_votes
 from hasim.pacemaker.daemon_state import (
-    OperationRequest,
     TransientAttribute,
     get_controller,
     set_controller,
@@ -28,30 +28,24 @@ from hasim.pacemaker.daemons.cibstore import get_cib
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.executor import MISSING
 from hasim.pacemaker.remote.router_node import find_router_node, is_remote
-from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
 from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.history.sorting import PENDING, find_active_recurring
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import ResourceHistory, WorkingSet
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.settle import settle
 from hasim.pacemaker.world import ImportedFailure, ImportedStatus, MutableCluster, World
+from hasim.session.scenarios.recorded_status import (
+    DAEMON_ATTRIBUTES,
+    RecordedInstance,
+    list_recorded_instances,
+    read_transient_attributes,
+)
 from hasim.session.scenarios.running_cluster import adopt_config, commit_config, find_first_online
 
-DAEMON_ATTRIBUTES = ("#feature-set", "shutdown")
-"""Transient attributes that the daemons of the simulated cluster set themselves."""
 START_DEADLINE_MS = -60_000
 """The simulation time after which agents that are still starting are abandoned."""
 LOSS_MARGIN_MS = 20
 """The delay between the detection of a lost node and the session start."""
-
-
-def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
-    """Unpack a CIB; return None if no node was online."""
-    cluster = unpack_cluster(cib, now)
-    return cluster if any(node.online for node in cluster.nodes) else None
 
 
 def find_recorded_dc(cluster: WorkingSet) -> str:
@@ -63,19 +57,18 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     """Return `world` in the state recorded in `cib`, of which `cluster` is the unpacked form."""
     stage = MutableCluster(world)
     instances = [
-        _RecordedInstance(instance, instance.resource)
-        for instance in cluster.histories
-        if instance.resource is not None
-    ]
-    instances = [
         instance
-        for instance in _filter_installed(instances)
+        for instance in _filter_installed(list_recorded_instances(cluster))
         if instance.node.name in stage.nodes or instance.node.is_guest
     ]
-    lost = [node.name for node in cluster.nodes if node.name in stage.nodes and node.unclean and not node.online]
-    for node in cluster.nodes:
-        if node.name in stage.nodes and not node.online and node.name not in lost:
+    nodes = [node for node in cluster.nodes if node.name in stage.nodes]
+    lost = [node.name for node in nodes if _is_lost(cib, node)]
+    for node in nodes:
+        # A remote node is offline whenever its connection is stopped, which says nothing about the machine.
+        if not node.online and not node.is_remote and node.name not in lost:
             shut_down(stage, node.name, again=False)
+        elif node.pending and not node.running and not node.unclean and not node.is_dc:
+            systemd.stop(stage, node.name, "pacemaker.service")
     settle(stage)
     for instance in instances:
         _restore_ping_losses(stage, instance)
@@ -98,68 +91,28 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
         _read_promotion_scores(cluster, instances),
         {(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
     )
-    _restore_daemon_state(stage, cib, instances)
+    _restore_daemon_state(stage, cib, cluster, instances)
+    for node in nodes:
+        if node.online and node.transient.get("shutdown", "0") not in ("", "0"):
+            systemd.stop(stage, node.name, "pacemaker_remote.service" if node.is_remote else "pacemaker.service")
     stage.records.clear()
     return stage.freeze()
 
 
-@dataclass(frozen=True, slots=True)
-class _RecordedInstance:
-    """A resource with its operation history on one node."""
-
-    history: ResourceHistory
-    resource: Primitive
-
-    @property
-    def node(self) -> Node:
-        return self.history.node
-
-    @property
-    def name(self) -> str:
-        """The name in executor requests, which the instances of an anonymous clone share."""
-        return self.resource.id if self.resource.unique else self.resource.configured_id
-
-    @property
-    def operations(self) -> list[HistoryEntry]:
-        """The completed operations, oldest first. Pending ones are omitted because no result will arrive."""
-        return [operation for operation in self.history.sorted_operations if operation.status != PENDING]
-
-    @property
-    def is_active(self) -> bool:
-        """Whether the history shows the resource as running."""
-        last = self.history.sorted_operations[-1] if self.history.sorted_operations else None
-        if last is None or self.node not in self.resource.active_on:
-            return False
-        if last.operation == "monitor":
-            return last.rc != NOT_RUNNING
-        return last.operation != "start" or (last.status, last.rc) == (0, 0)
-
-    @property
-    def is_connection(self) -> bool:
-        """Whether the resource is the connection to a remote or guest node."""
-        return self.resource.is_remote_connection
-
-    @property
-    def is_promoted(self) -> bool:
-        return self.is_active and self.resource.role is Role.PROMOTED
-
-    def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
-        """Build the executor request that the cluster would send for an operation."""
-        resource = self.resource
-        values = operation_parameters(resource, self.node, operation, interval)
-        meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
-        resource_meta = resource.meta.items()
-        meta |= {
-            f"CRM_meta_{name.replace('-', '_')}": text for name, text in resource_meta if name.startswith("remote-")
-        }
-        parameters = {name: text for name, text in values.items() if name not in meta}
-        names = resource.agent_class, resource.provider, resource.type
-        timeout = int(meta.get("CRM_meta_timeout", "0"))
-        target = 8 if self.is_promoted and interval else 0
-        return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)
+def _is_lost(cib: Cib, node: Node) -> bool:
+    """Return whether a node has to be fenced because it, or its controller, stopped responding."""
+    if not node.unclean:
+        return False
+    if node.is_remote:
+        host = node.connection.current_node if node.connection is not None else None
+        return (
+            not node.online and node.connection is not None and node.connection.failed and not (host and host.unclean)
+        )
+    state = status_edits.find_node_state(cib.status, node.id)
+    return not node.online or (state is not None and state.get("crmd") in (None, "offline", "0"))
 
 
-def _filter_installed(instances: list[_RecordedInstance]) -> list[_RecordedInstance]:
+def _filter_installed(instances: list[RecordedInstance]) -> list[RecordedInstance]:
     """Drop resources whose agent was missing on every node, since the simulated servers have all agents."""
     missing = {instance.resource.configured_id for instance in instances}
     for instance in instances:
@@ -168,7 +121,7 @@ def _filter_installed(instances: list[_RecordedInstance]) -> list[_RecordedInsta
     return [instance for instance in instances if instance.resource.configured_id not in missing]
 
 
-def _restore_ping_losses(stage: MutableCluster, instance: _RecordedInstance) -> None:
+def _restore_ping_losses(stage: MutableCluster, instance: RecordedInstance) -> None:
     """Make enough ping targets unreachable to reproduce the node's ping attribute."""
     request = instance.build_request("monitor")
     if not instance.is_active or (request.provider, request.type) != ("pacemaker", "ping"):
@@ -181,7 +134,7 @@ def _restore_ping_losses(stage: MutableCluster, instance: _RecordedInstance) -> 
             stage.network = stage.network.block_address(instance.node.name, host)
 
 
-def _run_operations(stage: MutableCluster, operation: str, instances: list[_RecordedInstance]) -> None:
+def _run_operations(stage: MutableCluster, operation: str, instances: list[RecordedInstance]) -> None:
     """Run an operation on all instances concurrently, bypassing the cluster."""
     reachable = [
         instance
@@ -239,7 +192,7 @@ def _restore_quorum(stage: MutableCluster, cib: Cib) -> None:
 
 
 def _find_persistent_failures(
-    instances: list[_RecordedInstance],
+    instances: list[RecordedInstance],
 ) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
     """Yield the operations that failed and have not succeeded since; they will fail again."""
     for instance in instances:
@@ -254,23 +207,35 @@ def _find_persistent_failures(
                 yield (instance.node.name, instance.name, operation.operation), outcome
 
 
-def _read_promotion_scores(cluster: WorkingSet, instances: list[_RecordedInstance]) -> dict[str, dict[str, str]]:
-    """Return the promotion scores of active instances by resource and node."""
+def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance]) -> dict[str, dict[str, str]]:
+    """Return the promotion scores by resource and node; "" for an active instance without one."""
+    promotable = {
+        leaf.id if leaf.unique else leaf.configured_id: leaf.meta.get("container-attribute-target", "").lower()
+        for leaf in cluster.leaves()
+        if leaf.top.promotable or (leaf.parent is not None and leaf.parent.promotable)
+    }
+    values = {node: {**node.permanent, **read_transient_attributes(cluster, node)} for node in cluster.nodes}
+    active = {(instance.name, instance.node) for instance in instances if instance.is_active}
     scores: dict[str, dict[str, str]] = {}
-    for instance in instances:
-        if instance.resource.top.promotable and instance.is_active:
-            score = instance.node.attributes.get(f"master-{instance.name}", "")
-            scores.setdefault(instance.name, {})[instance.node.name] = score
+    for name, target in promotable.items():
+        for node in cluster.nodes:
+            host = node.launcher.current_node if target == "host" and node.launcher is not None else None
+            score = values[host or node].get(f"master-{name}", "")
+            if (name, node) in active or (score and target != "host"):
+                scores.setdefault(name, {})[node.name] = score
     return scores
 
 
-def _restore_daemon_state(stage: MutableCluster, cib: Cib, instances: list[_RecordedInstance]) -> None:
+def _restore_daemon_state(
+    stage: MutableCluster, cib: Cib, cluster: WorkingSet, instances: list[RecordedInstance]
+) -> None:
     """Install the configuration and the state of the controllers, executors and attribute daemons."""
     first = find_first_online(stage)
     dc = find_dc(stage, first)
-    attributes = _merge_attributes(stage, cib)
+    recorded = {node.name: read_transient_attributes(cluster, node) for node in cluster.nodes}
+    attributes = _merge_attributes(stage, recorded)
     merged = adopt_config(stage, cib)
-    section = merged.status
+    section = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
     for name in stage.machines:
         local = [instance for instance in instances if instance.node.name == name]
         histories = {
@@ -289,9 +254,7 @@ def _restore_daemon_state(stage: MutableCluster, cib: Cib, instances: list[_Reco
         if state is not None:
             section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
             values = (
-                {key: known.values.get(name) for key, known in attributes.items()}
-                if is_up
-                else _read_transient_attributes(cib, name)
+                {key: known.values.get(name) for key, known in attributes.items()} if is_up else recorded.get(name, {})
             )
             for attribute, value in values.items():
                 section = status_edits.put_attribute(section, state.id, attribute, value)
@@ -315,7 +278,7 @@ def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, El
     return (section.with_child(recorded[0].with_children(())), recorded[0]) if recorded else (section, None)
 
 
-def _resume_operations(stage: MutableCluster, node: str, instances: list[_RecordedInstance]) -> None:
+def _resume_operations(stage: MutableCluster, node: str, instances: list[RecordedInstance]) -> None:
     """Resume the recurring operations and continue the recorded call ids."""
     calls = [operation.call_id for instance in instances for operation in instance.operations]
     daemon = stage.stacks[node].executor
@@ -327,13 +290,15 @@ def _resume_operations(stage: MutableCluster, node: str, instances: list[_Record
             continue
         for operation in find_active_recurring(history.sorted_operations, history.start_index, history.stop_index):
             last = [entry for entry in operations if entry.operation_key == operation.operation_key][-1]
-            key = f"0:-1:{max(expected_rc(operation), 0)}:{get_controller(stage, find_router_node(stage, node)).uuid}"
+            target, rc = max(expected_rc(operation), 0), last.rc
+            if rc == target and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
+                target = rc = PROMOTED if instance.is_promoted else OK
+            key = f"0:-1:{target}:{get_controller(stage, find_router_node(stage, node)).uuid}"
             request = instance.build_request(operation.operation, operation.interval_ms, key, operation.call_id)
-            request = replace(request, target=max(expected_rc(operation), 0))
-            executor.resume_recurring(stage, node, request, last.rc, last.status)
+            executor.resume_recurring(stage, node, replace(request, target=target), rc, last.status)
 
 
-def _rename_history(instance: _RecordedInstance) -> Element:
+def _rename_history(instance: RecordedInstance) -> Element:
     """Return the history under the resource's executor name, without pending operations."""
     old, element = instance.history.element.id, instance.history.element
     entries = []
@@ -350,22 +315,13 @@ def _rename_history(instance: _RecordedInstance) -> Element:
     return element.with_attributes({"id": instance.name}).with_children(entries)
 
 
-def _merge_attributes(stage: MutableCluster, cib: Cib) -> dict[str, TransientAttribute]:
+def _merge_attributes(stage: MutableCluster, recorded: dict[str, dict[str, str]]) -> dict[str, TransientAttribute]:
     """Combine the daemons' own attributes with the recorded attributes of running nodes."""
     daemon = stage.stacks[find_first_online(stage)].attributes
     current = dict(daemon.attributes) if daemon is not None else {}
     merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}
     for node in (name for name in stage.machines if has_controller(stage, name)):
-        for name, value in _read_transient_attributes(cib, node).items():
+        for name, value in recorded.get(node, {}).items():
             attribute = merged.get(name, TransientAttribute(current.get(name, TransientAttribute()).delay))
             merged[name] = replace(attribute, values={**attribute.values, node: value})
     return merged
-
-
-def _read_transient_attributes(cib: Cib, node: str) -> dict[str, str]:
-    """Return a node's recorded transient attributes, except those that the daemons set."""
-    states = [state for state in cib.status.all("node_state") if state.get("uname") == node]
-    sections = [state.find("transient_attributes", "instance_attributes") for state in states]
-    pairs = [pair for section in sections if section is not None for pair in section.all("nvpair")]
-    attributes = {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
-    return {name: value for name, value in attributes.items() if name and name not in DAEMON_ATTRIBUTES}

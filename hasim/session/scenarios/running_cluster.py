@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import lru_cache
 
-from hasim.cib import Cib, CibError, Dialect
+from hasim.cib import Cib, CibError, Dialect, Element
 from hasim.cib.ids import find_invalid_ids
 from hasim.linux.machine import Machine
 from hasim.linux.packages.base_image import install
@@ -170,8 +170,20 @@ def adopt_config(stage: MutableCluster, imported: Cib) -> Cib:
     known = {node.get("uname") for node in imported.nodes.all("node")}
     nodes = [child.with_attributes({"id": ids.get(child.get("uname"), child.id)}) for child in imported.nodes.children]
     nodes += [node for node in current.nodes.all("node") if node.get("uname") not in known]
-    merged = current.with_section(imported.with_section(imported.nodes.with_children(nodes)).configuration)
+    renumbered = {old.id: new.id for old, new in zip(imported.nodes.children, nodes, strict=False) if old.id != new.id}
+    configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
+    if any(element.get("attribute") == "#id" for element in configuration.walk()):
+        configuration = _renumber_rules(configuration, renumbered)
+    merged = current.with_section(configuration)
     return _copy_dc_properties(merged, current)
+
+
+def _renumber_rules(element: Element, ids: dict[str, str]) -> Element:
+    """Replace the node ids that rule expressions test."""
+    if element.tag == "expression" and element.get("attribute") == "#id":
+        value = element.get("value")
+        return element.with_attributes({"value": ids.get(value or "", value)})
+    return element.with_children(_renumber_rules(child, ids) for child in element.children)
 
 
 def _copy_dc_properties(merged: Cib, current: Cib) -> Cib:
