@@ -16,17 +16,23 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.i18n import format_list, translate
-from hasim.importers.scheduler_forecast import read_roles, simulate_startup, simulate_until_idle
+from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
 from hasim.linux.world import EventRecord
 from hasim.pacemaker import MutableCluster, World
 from hasim.pacemaker.agents.ocf import OK, PROMOTED
 from hasim.pacemaker.daemons.status_edits import put_attribute
-from hasim.pacemaker.records import FenceFailureRecord, FenceSuccessRecord, OperationResultRecord, TransitionRecord
+from hasim.pacemaker.records import (
+    FenceFailureRecord,
+    FenceSuccessRecord,
+    JoinRecord,
+    OperationResultRecord,
+    TransitionRecord,
+)
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.settle import settle
-from hasim.session.scenarios.recorded_status import unpack_recorded_status
+from hasim.session.scenarios.recorded_status import list_recorded_instances, unpack_recorded_status
 
 OBSERVATION_MS: Final = 60_000
 """How long the cluster runs before it is left to settle."""
@@ -47,6 +53,7 @@ class DifferenceReason(StrEnum):
     START_FAILURE = "start-failure"
     FAILED_AGAIN = "failed-again"
     FENCING_FAILED = "fencing-failed"
+    NODES_STARTED = "nodes-started"
     NODE_REJOINED = "node-rejoined"
     NODE_JOINED = "node-joined"
     NODE_LEFT = "node-left"
@@ -158,10 +165,19 @@ class ForecastComparison:
         self.settled = settle(stage)
         self._records: list[EventRecord] = [*initial.setup_transitions, *stage.records]
         self.world = stage.freeze()
-        self._known_failures = initial.imported_status.failures
-        self._resumed = unpack_recorded_status(cib, initial.start) is not None
-        if not self._resumed:
+        recorded = unpack_recorded_status(cib, initial.start)
+        self._resumed = recorded is not None
+        # A remote node that has failed is unreachable from every cluster node.
+        self._known_failures = {
+            (instance.name, "" if instance.is_connection else instance.node.name)
+            for instance in (list_recorded_instances(recorded) if recorded is not None else ())
+            if instance.failures
+        }
+        self._started = () if self._resumed or not has_status(cib) else initial.nodes
+        if recorded is None:
             cib = simulate_startup(cib.with_section(cib.status.with_children(())), initial.start)
+        else:
+            cib = recorded.cib
         self._inputs = [_Snapshot(cib, initial.start, 0)]
         self._inputs += [
             _Snapshot(record.cib, initial.start + record.time // 1000, position)
@@ -190,6 +206,10 @@ class ForecastComparison:
             # A file without a status has no attributes or placement that the simulation could contradict.
             if self._resumed or reason not in _NORMAL_STARTUP
         ]
+        differences += [
+            ForecastDifference("node", name, ("offline",), ("online",), DifferenceReason.NODES_STARTED)
+            for name in self._started
+        ]
         return tuple(sorted(differences, key=lambda difference: list(DifferenceReason).index(difference.reason)))
 
     def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
@@ -208,13 +228,17 @@ class ForecastComparison:
         records = self._records[self._inputs[-1].position :]
         if targets := sorted({record.target for record in self._records if isinstance(record, FenceFailureRecord)}):
             return DifferenceReason.FENCING_FAILED, tuple(targets)
-        if failures := self._list_failures(records if self.settled else self._records):
+        if failures := self._list_failures(records if self.settled and self._final else self._records):
             return self._explain_failures(failures)
         return DifferenceReason.UNEXPLAINED if self.settled else DifferenceReason.NOT_SETTLED, ()
 
     def _explain_change(self, key: _Key, before: _Snapshot, after: _Snapshot) -> _Cause:
         """Explain why two consecutive scheduler inputs lead to different forecasts for `key`."""
-        if failures := self._list_failures(self._records[before.position : after.position]):
+        records = self._records[before.position : after.position]
+        joined = tuple(sorted({record.node for record in records if isinstance(record, JoinRecord)}))
+        if key[1] in joined:
+            return self._explain_join((key[1],), after)
+        if failures := self._list_failures(records):
             return self._explain_failures(failures)
         if membership := self._explain_membership(before, after):
             return membership
@@ -231,25 +255,27 @@ class ForecastComparison:
             return DifferenceReason.TIME, ()
         if before is self._inputs[0] and self._resumed:
             return DifferenceReason.UNEXPLAINED, ()
-        return DifferenceReason.RESCHEDULED, ()
+        return self._explain_join(joined, after) if joined else (DifferenceReason.RESCHEDULED, ())
+
+    def _explain_join(self, nodes: tuple[str, ...], after: _Snapshot) -> _Cause:
+        fenced = {record.target for record in self._records[: after.position] if isinstance(record, FenceSuccessRecord)}
+        rejoined = tuple(name for name in nodes if name in fenced)
+        return (DifferenceReason.NODE_REJOINED, rejoined) if rejoined else (DifferenceReason.NODE_JOINED, nodes)
 
     def _explain_membership(self, before: _Snapshot, after: _Snapshot) -> _Cause | None:
         """Return the nodes that joined or left against the earlier forecast, if there are any."""
-        fenced = {record.target for record in self._records[: after.position] if isinstance(record, FenceSuccessRecord)}
         joined, left = [], []
         for node in after.cluster.nodes:
-            old, key = before.cluster.node(node.name), ("node", node.name)
-            if node.is_remote or old is None:
+            key = ("node", node.name)
+            if node.is_remote:
                 continue  # Their state follows from the placement of resources.
             was_up, is_up = (snapshot.forecast.get(key) == ("online",) for snapshot in (before, after))
-            if is_up and (not was_up or (old.pending and not node.pending)):
+            if is_up and not was_up:
                 joined.append(node.name)
             elif was_up and not is_up:
                 left.append(node.name)
-        if rejoined := tuple(name for name in joined if name in fenced):
-            return DifferenceReason.NODE_REJOINED, rejoined
         if joined:
-            return DifferenceReason.NODE_JOINED, tuple(joined)
+            return self._explain_join(tuple(joined), after)
         if left:
             is_restoration = before is self._inputs[0]
             return DifferenceReason.UNEXPLAINED if is_restoration else DifferenceReason.NODE_LEFT, tuple(left)
@@ -263,8 +289,8 @@ class ForecastComparison:
         ]
 
     def _is_known(self, record: OperationResultRecord) -> bool:
-        """Return whether the file records a failure of the same resource."""
-        return any(resource == record.resource for _, resource, _ in self._known_failures)
+        """Return whether the file records a failure of the same resource on the same node."""
+        return not self._known_failures.isdisjoint({(record.resource, record.node), (record.resource, "")})
 
     def _explain_failures(self, records: list[OperationResultRecord]) -> _Cause:
         new = [record for record in records if not self._is_known(record)]
@@ -284,9 +310,11 @@ def _read_state(cluster: WorkingSet, *, forecast: bool) -> _State:
     """Return the state of each node that is not offline, and the nodes of each active primitive."""
     state: dict[_Key, tuple[str, ...]] = {}
     for node in cluster.nodes:
-        # A simulated transition does not carry out a shutdown.
-        leaves = forecast and node.shutting_down and not node.running
-        if node.unclean or (node.online and not leaves):
+        # A simulated transition does not record shutdowns or the fencing of remote nodes.
+        fenced = node.is_remote and node.unclean and cluster.options.fencing_enabled
+        if forecast and (node.shutting_down or fenced) and not node.running:
+            continue
+        if node.unclean or (node.online and not node.pending):
             state["node", node.name] = ("unclean" if node.unclean else "online",)
     for name, roles in read_roles(cluster).items():
         if roles:

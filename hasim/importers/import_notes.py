@@ -14,6 +14,10 @@ from hasim.pacemaker.agents.node_attributes import find_external_attributes, ite
 from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
 from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
 from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.remote.daemon import PORT
+from hasim.pacemaker.scheduler.history.parameter_changes import is_addressed_by_host
+from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.settings import find_unsimulated_settings, group_setting_uses
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
@@ -116,7 +120,7 @@ class ImportNote:
 
 
 def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
-    """Yield a note if a configuration has too many instances to be simulated."""
+    """Yield a note if a configuration has too many instances, or conflicting ports, to be simulated."""
     unsupported = list(find_unsupported_features(cib))
     if unsupported:
         yield ImportNote(
@@ -124,6 +128,23 @@ def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
             unsupported[0].element,
             tuple(dict.fromkeys(feature.id for feature in unsupported if feature.id)),
         )
+    if bundles := tuple(dict.fromkeys(_iter_port_conflicts(cib))):
+        yield ImportNote("static.port", "bundle", bundles)
+
+
+def _iter_port_conflicts(cib: Cib) -> Iterator[str]:
+    """Yield the bundles that run on a remote node and share its address and Pacemaker Remote port."""
+    status = unpack_recorded_status(cib, read_timestamp(cib)) if cib.resources.all("bundle") else None
+    for leaf in status.leaves() if status is not None else ():
+        if not is_addressed_by_host(leaf) or leaf.launcher is None:
+            continue
+        for host in leaf.launcher.active_on:
+            if host.connection is not None and _read_remote_port(host.connection) == _read_remote_port(leaf):
+                yield leaf.top.id
+
+
+def _read_remote_port(connection: Primitive) -> str:
+    return parameters(connection).get("port") or str(PORT)
 
 
 def iter_live_notes(cib: Cib) -> Iterator[ImportNote]:

@@ -111,9 +111,12 @@ class MutableWorld:
         """Return the scheduled events of these types, earliest first."""
         return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._cancelled)
 
-    def has_pending(self, background: Collection[type]) -> bool:
-        """Return whether an event of a type outside ``background`` is scheduled."""
-        return any(type(e.data) not in background and e.number not in self._cancelled for e in self._agenda)
+    def has_pending(self, background: Collection[type], ignored: Collection[int] = ()) -> bool:
+        """Return whether an event is scheduled whose type is not in ``background`` and number not in ``ignored``."""
+        return any(
+            type(e.data) not in background and e.number not in self._cancelled and e.number not in ignored
+            for e in self._agenda
+        )
 
     def get_pending_ids(self) -> frozenset[int]:
         """Return the numbers of all scheduled events."""

@@ -41,7 +41,7 @@ def settle(stage: MutableCluster) -> bool:
             return True
         if due > begun + LIMIT:
             stage.run_until(begun + LIMIT)
-            return not busy_now  # An idle cluster can have a monitor whose interval exceeds the limit.
+            return _is_only_monitoring(stage)
         stage.step()
     return True
 
@@ -49,6 +49,18 @@ def settle(stage: MutableCluster) -> bool:
 def is_busy(stage: MutableCluster) -> bool:
     """Return whether any transient activity is in progress."""
     return stage.has_pending(BACKGROUND) or any(systemd.is_busy(stage, node) for node in stage.machines)
+
+
+def _is_only_monitoring(stage: MutableCluster) -> bool:
+    """Return whether nothing but recurring monitors has run for half the time limit.
+
+    An idle cluster reaches the limit if a monitor has a longer interval, or if slow monitors always overlap.
+    """
+    executors = (stack.executor for stack in stage.stacks.values() if stack.executor is not None)
+    monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
+    is_quiet = not stage.records or stage.records[-1].time < stage.time - LIMIT // 2
+    has_jobs = any(systemd.is_busy(stage, node) for node in stage.machines)
+    return is_quiet and not has_jobs and not stage.has_pending(BACKGROUND, ignored=monitors)
 
 
 def _has_pending_monitor(stage: MutableCluster, begun: int) -> bool:

@@ -105,7 +105,11 @@ def _configure_remote_addresses(
         machines[name] = machine
         if server and not is_address(server) and server != name:
             hosts_line = f"{machine.addresses[0]} {server}\n"
-            machines = {node: host.append_to_file("/etc/hosts", hosts_line, now=now) for node, host in machines.items()}
+            # The line comes first because a former cluster node may have the same name.
+            machines = {
+                node: host.with_file("/etc/hosts", hosts_line + host.files.read("/etc/hosts"), now=now)
+                for node, host in machines.items()
+            }
     return machines
 
 

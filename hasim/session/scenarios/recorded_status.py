@@ -10,6 +10,7 @@ from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.agents import NOT_RUNNING
 from hasim.pacemaker.daemon_state import OperationRequest
 from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
+from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.history.sorting import PENDING
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -112,6 +113,16 @@ class RecordedInstance:
     @property
     def is_promoted(self) -> bool:
         return self.is_active and self.resource.role is Role.PROMOTED
+
+    @property
+    def failures(self) -> list[HistoryEntry]:
+        """The operations that failed; a probe that found the resource active or stopped is not one."""
+        return [
+            operation
+            for operation in self.operations
+            if (operation.status != 0 or operation.rc != max(expected_rc(operation), 0))
+            and not (operation.operation == "monitor" and not operation.interval_ms and operation.rc in (0, 7, 8))
+        ]
 
     def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
         """Build the executor request that the cluster would send for an operation."""

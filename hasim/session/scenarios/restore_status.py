@@ -13,7 +13,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
 from hasim.linux.power import power_off, shut_down
 from hasim.linux.services import systemd
-from hasim.pacemaker.agents import NOT_INSTALLED, ActionPending, AgentCall, find_agent
+from hasim.pacemaker.agents import ActionPending, AgentCall, find_agent
 from hasim.pacemaker.agents.ocf import OK, PROMOTED
 from hasim.pacemaker.corosync.totem import set_expected_votes
 from hasim.pacemaker.daemon_state import (
@@ -26,7 +26,6 @@ from hasim.pacemaker.daemon_state import (
 from hasim.pacemaker.daemons import executor, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib
 from hasim.pacemaker.daemons.controller import find_dc
-from hasim.pacemaker.daemons.executor import MISSING
 from hasim.pacemaker.remote.router_node import find_router_node, is_remote
 from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.history.sorting import PENDING, find_active_recurring
@@ -58,7 +57,7 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     stage = MutableCluster(world)
     instances = [
         instance
-        for instance in _filter_installed(list_recorded_instances(cluster))
+        for instance in list_recorded_instances(cluster)
         if instance.node.name in stage.nodes or instance.node.is_guest
     ]
     nodes = [node for node in cluster.nodes if node.name in stage.nodes]
@@ -94,7 +93,10 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     _restore_daemon_state(stage, cib, cluster, instances)
     for node in nodes:
         if node.online and node.transient.get("shutdown", "0") not in ("", "0"):
-            systemd.stop(stage, node.name, "pacemaker_remote.service" if node.is_remote else "pacemaker.service")
+            if node.is_remote:  # The cluster reconnects at once, so the daemon is assumed to come back.
+                systemd.restart(stage, node.name, "pacemaker_remote.service")
+            else:
+                systemd.stop(stage, node.name, "pacemaker.service")
     stage.records.clear()
     return stage.freeze()
 
@@ -110,15 +112,6 @@ def _is_lost(cib: Cib, node: Node) -> bool:
         )
     state = status_edits.find_node_state(cib.status, node.id)
     return not node.online or (state is not None and state.get("crmd") in (None, "offline", "0"))
-
-
-def _filter_installed(instances: list[RecordedInstance]) -> list[RecordedInstance]:
-    """Drop resources whose agent was missing on every node, since the simulated servers have all agents."""
-    missing = {instance.resource.configured_id for instance in instances}
-    for instance in instances:
-        if not any(operation.rc == NOT_INSTALLED or operation.status == MISSING for operation in instance.operations):
-            missing.discard(instance.resource.configured_id)
-    return [instance for instance in instances if instance.resource.configured_id not in missing]
 
 
 def _restore_ping_losses(stage: MutableCluster, instance: RecordedInstance) -> None:
@@ -196,11 +189,9 @@ def _find_persistent_failures(
 ) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
     """Yield the operations that failed and have not succeeded since; they will fail again."""
     for instance in instances:
-        for operation in instance.operations:
-            failed = operation.status != 0 or operation.rc != max(expected_rc(operation), 0)
+        for operation in instance.failures:
             reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
-            probe = operation.operation == "monitor" and operation.rc in (0, 7, 8)
-            if failed and not operation.interval_ms and not probe and not reached.get(operation.operation, False):
+            if not operation.interval_ms and not reached.get(operation.operation, False):
                 outcome = ImportedFailure(
                     operation.rc, operation.status, operation.exit_reason, max(operation.exec_ms, 0)
                 )
@@ -253,11 +244,15 @@ def _restore_daemon_state(
                 update_stack(stage, name, attributes=replace(daemon, attributes=attributes))
         if state is not None:
             section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
+            section = status_edits.put_section(section, state.id, "transient_attributes", None)
             values = (
                 {key: known.values.get(name) for key, known in attributes.items()} if is_up else recorded.get(name, {})
             )
             for attribute, value in values.items():
                 section = status_edits.put_attribute(section, state.id, attribute, value)
+    # The order of the node states breaks ties in the scheduler.
+    order = {state.get("uname"): position for position, state in enumerate(cib.status.all("node_state"))}
+    section = section.with_children(sorted(section.children, key=lambda item: order.get(item.get("uname"), len(order))))
     assert dc
     commit_config(stage, merged.with_section(section))
     stage.wake_dormant()
