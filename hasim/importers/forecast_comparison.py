@@ -2,8 +2,7 @@
 
 The forecast assumes that every action succeeds and that nothing else happens. In the simulation, fenced nodes reboot,
 agents set attributes and operations fail. To find the reason for a difference, the forecast is repeated for the inputs
-of the simulated scheduler: the reason is the event between the last input that leads to the original forecast and the
-next one.
+of the simulated scheduler: the reason is the event between two consecutive inputs that lead to different forecasts.
 """
 
 from __future__ import annotations
@@ -26,6 +25,7 @@ from hasim.pacemaker.records import (
     FenceSuccessRecord,
     JoinRecord,
     OperationResultRecord,
+    TransitionEndRecord,
     TransitionRecord,
 )
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
@@ -61,10 +61,16 @@ class DifferenceReason(StrEnum):
     ATTRIBUTES = "attributes"
     TIME = "time"
     RESCHEDULED = "rescheduled"
+    RECHECK = "recheck"
 
 
 _INCONCLUSIVE: Final = (DifferenceReason.UNEXPLAINED, DifferenceReason.NEW_FAILURE, DifferenceReason.NOT_SETTLED)
-_NORMAL_STARTUP: Final = (DifferenceReason.ATTRIBUTES, DifferenceReason.RESCHEDULED)
+_NORMAL_STARTUP: Final = (
+    DifferenceReason.ATTRIBUTES,
+    DifferenceReason.NODE_JOINED,
+    DifferenceReason.RESCHEDULED,
+    DifferenceReason.RECHECK,
+)
 _Cause = tuple[DifferenceReason, tuple[str, ...]]
 
 
@@ -213,24 +219,33 @@ class ForecastComparison:
         return tuple(sorted(differences, key=lambda difference: list(DifferenceReason).index(difference.reason)))
 
     def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
-        """Bisect the scheduler inputs for the event after which the forecast for `key` changed."""
+        """Bisect the scheduler inputs for the event after which the forecast for `key` is the simulated state."""
         inputs, expected = self._inputs, self._inputs[0].forecast.get(key)
         low, high = 0, len(inputs) - 1
         if inputs[high].forecast.get(key) != simulated:
-            return self._explain_unfinished()
+            return self._explain_unfinished(key, simulated)
+        if inputs[1].forecast.get(key) != expected:
+            high = 1
         while high - low > 1:
             middle = (low + high) // 2
-            low, high = (middle, high) if inputs[middle].forecast.get(key) == expected else (low, middle)
+            low, high = (low, middle) if inputs[middle].forecast.get(key) == simulated else (middle, high)
         return self._explain_change(key, inputs[low], inputs[high])
 
-    def _explain_unfinished(self) -> _Cause:
+    def _explain_unfinished(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
         """Explain why the cluster did not carry out the last decision of its scheduler."""
         records = self._records[self._inputs[-1].position :]
         if targets := sorted({record.target for record in self._records if isinstance(record, FenceFailureRecord)}):
             return DifferenceReason.FENCING_FAILED, tuple(targets)
         if failures := self._list_failures(records if self.settled and self._final else self._records):
             return self._explain_failures(failures)
-        return DifferenceReason.UNEXPLAINED if self.settled else DifferenceReason.NOT_SETTLED, ()
+        if not self.settled:
+            return DifferenceReason.NOT_SETTLED, ()
+        if any(isinstance(record, TransitionEndRecord) and record.end == "complete" for record in records):
+            last = self._inputs[-1]
+            after_one = simulate_until_idle(last.cib, last.now, limit=1)
+            if _read_state(after_one, forecast=True).get(key) == simulated:
+                return DifferenceReason.RECHECK, ()
+        return DifferenceReason.UNEXPLAINED, ()
 
     def _explain_change(self, key: _Key, before: _Snapshot, after: _Snapshot) -> _Cause:
         """Explain why two consecutive scheduler inputs lead to different forecasts for `key`."""
@@ -255,7 +270,8 @@ class ForecastComparison:
             return DifferenceReason.TIME, ()
         if before is self._inputs[0] and self._resumed:
             return DifferenceReason.UNEXPLAINED, ()
-        return self._explain_join(joined, after) if joined else (DifferenceReason.RESCHEDULED, ())
+        remote = tuple(node.name for node in after.cluster.nodes if node.is_remote and node.name in joined)
+        return self._explain_join(remote, after) if remote else (DifferenceReason.RESCHEDULED, ())
 
     def _explain_join(self, nodes: tuple[str, ...], after: _Snapshot) -> _Cause:
         fenced = {record.target for record in self._records[: after.position] if isinstance(record, FenceSuccessRecord)}

@@ -31,7 +31,8 @@ def settle(stage: MutableCluster) -> bool:
     Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
     attributes, but not expiring failures, rechecks and clients.
     """
-    begun = stage.time
+    begun, was_idle = stage.time, False
+    halfway = begun + LIMIT // 2
     while (busy_now := is_busy(stage)) or _has_pending_monitor(stage, begun):
         if not busy_now:
             # Wake all recurring operations, as one that ran shortly before may be asleep.
@@ -39,9 +40,11 @@ def settle(stage: MutableCluster) -> bool:
         due = stage.peek_time()
         if due is None:
             return True
+        was_idle = was_idle or (due > halfway and _is_only_monitoring(stage))
         if due > begun + LIMIT:
             stage.run_until(begun + LIMIT)
-            return _is_only_monitoring(stage)
+            # An idle cluster gets here if a monitor has a longer interval, or if slow monitors always overlap.
+            return was_idle and not (stage.records and stage.records[-1].time > halfway)
         stage.step()
     return True
 
@@ -52,15 +55,11 @@ def is_busy(stage: MutableCluster) -> bool:
 
 
 def _is_only_monitoring(stage: MutableCluster) -> bool:
-    """Return whether nothing but recurring monitors has run for half the time limit.
-
-    An idle cluster reaches the limit if a monitor has a longer interval, or if slow monitors always overlap.
-    """
+    """Return whether the only activity is that of recurring monitors."""
     executors = (stack.executor for stack in stage.stacks.values() if stack.executor is not None)
     monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
-    is_quiet = not stage.records or stage.records[-1].time < stage.time - LIMIT // 2
     has_jobs = any(systemd.is_busy(stage, node) for node in stage.machines)
-    return is_quiet and not has_jobs and not stage.has_pending(BACKGROUND, ignored=monitors)
+    return not has_jobs and not stage.has_pending(BACKGROUND, ignored=monitors)
 
 
 def _has_pending_monitor(stage: MutableCluster, begun: int) -> bool:
