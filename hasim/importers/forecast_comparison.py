@@ -32,7 +32,11 @@ from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.settle import settle
-from hasim.session.scenarios.recorded_status import list_recorded_instances, unpack_recorded_status
+from hasim.session.scenarios.recorded_status import (
+    find_agentless_resources,
+    list_recorded_instances,
+    unpack_recorded_status,
+)
 
 OBSERVATION_MS: Final = 60_000
 """How long the cluster runs before it is left to settle."""
@@ -50,6 +54,7 @@ class DifferenceReason(StrEnum):
     UNEXPLAINED = "unexplained"
     NEW_FAILURE = "new-failure"
     NOT_SETTLED = "not-settled"
+    MISSING_AGENT = "missing-agent"
     START_FAILURE = "start-failure"
     FAILED_AGAIN = "failed-again"
     FENCING_FAILED = "fencing-failed"
@@ -64,7 +69,12 @@ class DifferenceReason(StrEnum):
     RECHECK = "recheck"
 
 
-_INCONCLUSIVE: Final = (DifferenceReason.UNEXPLAINED, DifferenceReason.NEW_FAILURE, DifferenceReason.NOT_SETTLED)
+_INCONCLUSIVE: Final = (
+    DifferenceReason.UNEXPLAINED,
+    DifferenceReason.NEW_FAILURE,
+    DifferenceReason.NOT_SETTLED,
+    DifferenceReason.MISSING_AGENT,
+)
 _NORMAL_STARTUP: Final = (
     DifferenceReason.ATTRIBUTES,
     DifferenceReason.NODE_JOINED,
@@ -173,10 +183,12 @@ class ForecastComparison:
         self.world = stage.freeze()
         recorded = unpack_recorded_status(cib, initial.start)
         self._resumed = recorded is not None
+        instances = list_recorded_instances(recorded) if recorded is not None else []
+        self._agentless = tuple(sorted(find_agentless_resources(instances)))
         # A remote node that has failed is unreachable from every cluster node.
         self._known_failures = {
             (instance.name, "" if instance.is_connection else instance.node.name)
-            for instance in (list_recorded_instances(recorded) if recorded is not None else ())
+            for instance in instances
             if instance.failures
         }
         self._started = () if self._resumed or not has_status(cib) else initial.nodes
@@ -269,7 +281,7 @@ class ForecastComparison:
         if _Snapshot(after.cib, before.now, 0).forecast.get(key) == expected:
             return DifferenceReason.TIME, ()
         if before is self._inputs[0] and self._resumed:
-            return DifferenceReason.UNEXPLAINED, ()
+            return DifferenceReason.MISSING_AGENT if self._agentless else DifferenceReason.UNEXPLAINED, self._agentless
         remote = tuple(node.name for node in after.cluster.nodes if node.is_remote and node.name in joined)
         return self._explain_join(remote, after) if remote else (DifferenceReason.RESCHEDULED, ())
 

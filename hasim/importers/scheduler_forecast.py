@@ -87,9 +87,11 @@ def simulate_startup(cib: Cib, now: int | None = None) -> Cib:
     return simulate_until_idle(cib, now, assume_attributes=True).cib
 
 
-def simulate_until_idle(cib: Cib, now: int, *, assume_attributes: bool = False) -> WorkingSet:
-    """Simulate transitions until the scheduler changes nothing more, and return the unpacked result."""
-    for _ in range(MAX_TRANSITIONS):
+def simulate_until_idle(
+    cib: Cib, now: int, *, assume_attributes: bool = False, limit: int = MAX_TRANSITIONS
+) -> WorkingSet:
+    """Simulate up to `limit` transitions, until nothing changes, and return the unpacked result."""
+    for _ in range(limit):
         updated = _simulate_transition(cib, now)[0]
         if assume_attributes:
             updated = _add_agent_attributes(updated, now)

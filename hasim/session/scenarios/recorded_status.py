@@ -9,6 +9,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.agents import NOT_RUNNING
 from hasim.pacemaker.daemon_state import OperationRequest
+from hasim.pacemaker.daemons.executor import MISSING
 from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
 from hasim.pacemaker.scheduler.history.result_codes import expected_rc
 from hasim.pacemaker.scheduler.history.sorting import PENDING
@@ -50,6 +51,12 @@ def _complete(element: Element) -> Element:
 def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
     """Return one instance for each operation history."""
     return [RecordedInstance(item, item.resource) for item in cluster.histories if item.resource is not None]
+
+
+def find_agentless_resources(instances: list[RecordedInstance]) -> set[str]:
+    """Return the resources whose agent was missing on every node. The simulated servers have all agents."""
+    found = {item.resource.configured_id for item in instances if all(op.status != MISSING for op in item.operations)}
+    return {instance.resource.configured_id for instance in instances} - found
 
 
 def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]:

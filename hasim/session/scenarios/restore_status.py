@@ -36,6 +36,7 @@ from hasim.pacemaker.world import ImportedFailure, ImportedStatus, MutableCluste
 from hasim.session.scenarios.recorded_status import (
     DAEMON_ATTRIBUTES,
     RecordedInstance,
+    find_agentless_resources,
     list_recorded_instances,
     read_transient_attributes,
 )
@@ -55,10 +56,13 @@ def find_recorded_dc(cluster: WorkingSet) -> str:
 def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     """Return `world` in the state recorded in `cib`, of which `cluster` is the unpacked form."""
     stage = MutableCluster(world)
+    instances = list_recorded_instances(cluster)
+    agentless = find_agentless_resources(instances)
     instances = [
         instance
-        for instance in list_recorded_instances(cluster)
-        if instance.node.name in stage.nodes or instance.node.is_guest
+        for instance in instances
+        if (instance.node.name in stage.nodes or instance.node.is_guest)
+        and instance.resource.configured_id not in agentless
     ]
     nodes = [node for node in cluster.nodes if node.name in stage.nodes]
     lost = [node.name for node in nodes if _is_lost(cib, node)]
@@ -227,7 +231,7 @@ def _restore_daemon_state(
     attributes = _merge_attributes(stage, recorded)
     merged = adopt_config(stage, cib)
     section = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
-    for name in stage.machines:
+    for name in dict.fromkeys((*stage.machines, *recorded)):  # A guest that has crashed has no machine.
         local = [instance for instance in instances if instance.node.name == name]
         histories = {
             instance.name: _rename_history(instance)
