@@ -186,7 +186,7 @@ def iter_status_notes(cib: Cib, *, live: bool) -> Iterator[ImportNote]:
     entries = sum(1 for element in cib.status.walk() if element.tag == "lrm_rsc_op")
     pairs = [element for element in cib.status.walk() if element.tag == "nvpair"]
     counts = sum(1 for element in pairs if (element.get("name") or "").startswith("fail-count-"))
-    if not live and not cib.status.all("node_state"):
+    if not cib.status.all("node_state"):
         yield ImportNote("status.none", "status")
     elif cib.status.children:
         fields = {"entries": entries, "failcounts": counts, "attributes": len(pairs)}
