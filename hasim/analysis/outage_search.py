@@ -21,9 +21,10 @@ from hasim.cib import Cib
 from hasim.explain.impossible_roles import ImpossibleRole, find_impossible_roles
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
-from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.cluster_status import get_current_cib, read_unsimulated_settings
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.service_availability import ServicePartKind, find_missing_members, find_unserved
+from hasim.pacemaker.settings import SettingSupport
 from hasim.pacemaker.settle import is_busy
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session import Session
@@ -213,6 +214,11 @@ class OutageSearch:
         """Describe in the language `lang` why the simulated cluster may not stand for the imported one."""
         lost = self.session.header.get(INCOMPLETE_KEY) or []
         gaps = [translate("check.gap.import", lang, reason=reason) for reason in lost]
+        # A command in the session may have added a setting after the import.
+        uses = read_unsimulated_settings(self.session.world).items()
+        ignored = [str(use) for use, support in uses if support is SettingSupport.IGNORED]
+        if added := [text for text in ignored if not any(text in reason for reason in lost)]:
+            gaps.append(translate("check.gap.settings", lang, settings=", ".join(added)))
         if differences := self._unexplained_differences:
             example = differences[0].describe(lang)
             gaps.append(translate("check.gap.forecast", lang, count=len(differences), example=example))

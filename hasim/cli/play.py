@@ -19,7 +19,8 @@ from hasim.cli.input_files import (
     warn_about_mismatch,
 )
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker.cluster_status import list_setting_warnings
+from hasim.pacemaker.cluster_status import read_unsimulated_settings
+from hasim.pacemaker.settings import format_setting_warnings
 from hasim.session import ReplayError, Session, SessionError
 
 EXAMPLES = (
@@ -44,7 +45,7 @@ def run(args: Namespace) -> ExitStatus:
                 _print_transcript(error.partial_session)
             raise
     warn_about_mismatch(args.session, session)
-    for warning in list_setting_warnings(session.initial_world):
+    for warning in format_setting_warnings(read_unsimulated_settings(session.initial_world)):
         print_error(f"warning: {warning}")
     if args.json:
         use_utf8_output()

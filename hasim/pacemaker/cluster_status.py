@@ -22,7 +22,7 @@ from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.pacemaker.settings import find_unsimulated_settings, format_setting_warnings
+from hasim.pacemaker.settings import SettingSupport, SettingUse, find_unsimulated_settings
 from hasim.pacemaker.world import MutableCluster, World
 
 Table = dict[str, dict[str, str]]
@@ -77,10 +77,10 @@ def get_node_cib(world: World | MutableCluster, node: str) -> Cib | None:
     return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
 
 
-def list_setting_warnings(world: World, lang: str = "en") -> list[str]:
-    """Return the warnings about settings that are not simulated, for the first node that has a CIB."""
+def read_unsimulated_settings(world: World) -> dict[SettingUse, SettingSupport]:
+    """Return the settings that cause a warning, from the first node that has a CIB."""
     cibs = (cib for node in world.nodes if (cib := get_node_cib(world, node)) is not None)
-    return next((format_setting_warnings(find_unsimulated_settings(cib), lang) for cib in cibs), [])
+    return next(map(find_unsimulated_settings, cibs), {})
 
 
 def read_status(world: World, node: str) -> ClusterStatus | None:

@@ -21,6 +21,7 @@ from hasim.pacemaker import MutableCluster, World, cluster_status
 from hasim.pacemaker.cluster_status import ClusterStatus
 from hasim.pacemaker.event_text import describe_record
 from hasim.pacemaker.kill_commands import index_resources
+from hasim.pacemaker.settings import format_setting_warnings
 from hasim.session.dataframes import build_frame
 from hasim.session.errors import UnknownNameError, VerbError, check_name
 from hasim.session.fault_arguments import build_fault
@@ -199,7 +200,7 @@ class Session(VerbMixin):
             **{name: value for name, value in options.items() if value is not None},
         }
         self._initialize(header)
-        if lines := cluster_status.list_setting_warnings(self.world, lang):
+        if lines := format_setting_warnings(cluster_status.read_unsimulated_settings(self.world), lang):
             warnings.warn("\n".join(lines), stacklevel=2)
 
     @classmethod

@@ -12,6 +12,7 @@ import pytest
 
 from docs.generators import settings as settings_page
 from hasim import Session
+from hasim.analysis import OutageSearch
 from hasim.importers import parse_config
 from hasim.importers.import_notes import ASSUMPTION_KEYS, INCOMPLETE_KEYS
 from hasim.pacemaker.cluster_status import get_node_cib
@@ -168,6 +169,17 @@ def test_session_warns_about_its_initial_configuration(tmp_path: Path) -> None:
     assert "remove-after-stop=true" in run_simulated(["play", str(tmp_path / "session.jsonl")]).stderr
     with warnings.catch_warnings(action="error"):
         Session("tutorial")
+
+
+def test_ignored_setting_is_reported_once_as_a_gap_of_the_check() -> None:
+    typed = Session("tutorial")
+    assert OutageSearch(typed).list_import_gaps() == []
+    typed.run("node1", "crm_attribute -n remove-after-stop -v true")
+    with pytest.warns(UserWarning, match="remove-after-stop"):
+        imported = Session.from_config("primitive app Dummy\nproperty stonith-enabled=false remove-after-stop=true")
+    for session in (typed, imported):
+        (gap,) = OutageSearch(session).list_import_gaps()
+        assert "remove-after-stop=true" in gap
 
 
 def test_lessons_use_no_setting_that_causes_a_warning() -> None:
