@@ -27,7 +27,7 @@ def run_model(host: MachineHost, arguments: list[str], streams: CommandStreams, 
     """Run ``hasim-agent ocf:PROVIDER:TYPE ACTION`` with the OCF variables in `environment`."""
     name, action = (*arguments, "", "")[:2]
     if name == "--unsupported":
-        raise Unsupported(f"the function {action} of ocf-shellfuncs")
+        raise Unsupported(f"{action} of the OCF shell library")
     standard, provider, type_ = (*name.split(":", 2), "", "")[:3]
     agent = find_agent(standard, provider, type_, host.stage.stub_agents) if standard == "ocf" else None
     if action == "meta-data":

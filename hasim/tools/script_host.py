@@ -212,7 +212,7 @@ class _ScriptHost(MachineHost):
         name, run = arguments[0].rpartition("/")[2], self.run
         start = partial(super().run_program, program, arguments, stdin, environment=environment, state=state)
         run.is_local &= name in _LOCAL_PROGRAMS
-        if name in _WRAPPERS:
+        if name in _WRAPPERS and not run.programs:
             return start(streams)
 
         def capture() -> tuple[int, tuple[tuple[int, str], ...], int]:

@@ -8,7 +8,7 @@ from hasim.cib import Dialect
 from hasim.linux.packages import config_files, unit_files
 from hasim.linux.packages.executables import AGENTS, BASE_PROGRAMS, CLUSTER_PROGRAMS, DAEMONS
 from hasim.linux.packages.manager import RpmPackage, format_rpm
-from hasim.linux.packages.ocf_shellfuncs import MODEL_RUNNER, OCF_SHELLFUNCS
+from hasim.linux.packages.ocf_shellfuncs import LIBRARY_FILES, LIBRARY_LINKS, MODEL_RUNNER
 from hasim.linux.packages.server_packages import SERVERS
 
 _UNITS = "/usr/lib/systemd/system"
@@ -294,7 +294,6 @@ def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Rp
     agents = tuple(f"/usr/lib/ocf/resource.d/heartbeat/{name}" for name in AGENTS["heartbeat"])
     summary = "Open Source HA Reusable Cluster Resource Scripts"
     target = {f"{_UNITS}/resource-agents-deps.target": unit_files.render_target("resource-agents dependencies")}
-    library = "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"
     package = RpmPackage(
         "resource-agents",
         version,
@@ -302,8 +301,8 @@ def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Rp
         size=460_000,
         summary=summary,
         programs=(*agents, MODEL_RUNNER),
-        files={**target, library: OCF_SHELLFUNCS},
-        links={"/usr/lib/ocf/resource.d/heartbeat/.ocf-shellfuncs": library},
+        files={**target, **LIBRARY_FILES},
+        links=LIBRARY_LINKS,
         tmpfiles=("/run/resource-agents",),
     )
     return [package]

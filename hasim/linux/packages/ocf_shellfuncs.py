@@ -144,6 +144,23 @@ ocf_promotion_score() { "$HA_SBIN_DIR/crm_master" -l reboot "$@"; }
 # Not simulated: calling one of these ends the agent with a message.
 """
 
-OCF_SHELLFUNCS = _LIBRARY + "".join(
-    f"{name}() {{ {MODEL_RUNNER} --unsupported {name}; }}\n" for name in _UNSUPPORTED_FUNCTIONS.split()
+_DIRECTORY = "/usr/lib/ocf/lib/heartbeat"
+_PARTS = ("ocf-binaries", "ocf-directories", "ocf-returncodes")
+"""Files that the real ``ocf-shellfuncs`` consists of. Here they are links to it."""
+_UNSUPPORTED_LIBRARIES = (
+    "apache-conf.sh findif.sh http-mon.sh lvm-clvm.sh lvm-plain.sh lvm-tag.sh mysql-common.sh nfsserver-redhat.sh"
+    " openstack-common.sh ora-common.sh sapdb-nosha.sh sapdb.sh"
+)
+
+LIBRARY_FILES = {
+    f"{_DIRECTORY}/ocf-shellfuncs": _LIBRARY
+    + "".join(f"{name}() {{ {MODEL_RUNNER} --unsupported {name}; }}\n" for name in _UNSUPPORTED_FUNCTIONS.split()),
+    **{f"{_DIRECTORY}/{name}": f"{MODEL_RUNNER} --unsupported {name}\n" for name in _UNSUPPORTED_LIBRARIES.split()},
+}
+LIBRARY_LINKS = dict.fromkeys(
+    (
+        *(f"{_DIRECTORY}/{name}" for name in _PARTS),
+        *(f"/usr/lib/ocf/resource.d/heartbeat/.{name}" for name in (*_PARTS, "ocf-shellfuncs")),
+    ),
+    f"{_DIRECTORY}/ocf-shellfuncs",
 )

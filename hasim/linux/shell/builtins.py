@@ -380,6 +380,8 @@ def _ignored(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     """Accept builtins that have no effect here, as background jobs and limits are not simulated."""
     if arguments[0] in ("wait", "jobs") and "!" in shell.state.variables:
         raise UnsupportedSyntaxError(f"{arguments[0]} after a command in the background")
+    if arguments[0] == "shopt" and "-s" in arguments and shell.state.is_script:
+        raise UnsupportedSyntaxError(" ".join(arguments))
     if arguments[0] == "umask" and len(arguments) == 1:
         streams.out("0022\n")
     return 0

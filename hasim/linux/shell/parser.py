@@ -270,7 +270,7 @@ class _Parser(ConditionParser):
 
     def _redirect(self) -> syntax_tree.Redirect:
         token = self.advance()
-        if token.text in ("<", ">") and self.token.text == "(" and self.token.word is None:
+        if self.text.startswith(("<(", ">("), token.start) or self.text.startswith(("<(", ">("), self.token.start):
             raise word_parser.UnsupportedSyntaxError("process substitution")
         operator, target = token.text, self.token
         if target.word is None:
@@ -443,6 +443,8 @@ class _Parser(ConditionParser):
             raise self.make_syntax_error()
         self.advance()
         body = self.parse_sequence(frozenset({";;", "esac"}))
+        if self.text.startswith(";;&", self.token.start):
+            raise word_parser.UnsupportedSyntaxError(";;& in case")
         if self.token.text == ";;":
             self.advance()
             self._skip_newlines()

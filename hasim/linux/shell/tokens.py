@@ -9,7 +9,13 @@ import re
 from dataclasses import dataclass
 
 from hasim.linux.shell.syntax_tree import LiteralText, Word
-from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, WordReader, read_here_document
+from hasim.linux.shell.word_parser import (
+    Parse,
+    ShellSyntaxError,
+    UnsupportedSyntaxError,
+    WordReader,
+    read_here_document,
+)
 
 _OPERATORS = (
     "&>>", "<<<", "<<-", ";;", "&&", "||", "|&", "&>", ">>", "<<", ">&", "<&", ">|", "<>",
@@ -67,6 +73,8 @@ class ShellTokenReader:
         number = re.compile(r"\d+(?=[<>])").match(self.text, start)
         if number:
             self.place = number.end()
+        if self.text.startswith(";&", start):
+            raise UnsupportedSyntaxError(";& in case")
         for operator in _OPERATORS:
             if self.text.startswith(operator, self.place):
                 self.place += len(operator)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
 PROBE, STOP, PACE = 25, 40, 1000
 """Durations in ms: a probe of a stopped resource; a stop; between two packets to one host."""
 OVERHEAD = 100
+_UNITS = {"ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000, "hr": 3_600_000}
 
 
 def is_pingable(stage: MutableCluster, node: str, address: str) -> bool:
@@ -34,9 +36,9 @@ def is_pingable(stage: MutableCluster, node: str, address: str) -> bool:
 
 def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
     """Seconds to wait for a host that does not answer; by default its share of the operation's timeout."""
-    timeout = call.parameters.get("timeout", "")
+    timeout = re.fullmatch(r"([0-9]{1,9})(.*)", call.parameters.get("timeout", ""))
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
-    seconds = _parse_number(timeout, 0) if timeout else share
+    seconds = int(timeout[1]) * _UNITS.get(timeout[2], 1000) // 1000 if timeout else share
     return 5 if seconds < 1 else 300 if seconds > 1000 else seconds
 
 

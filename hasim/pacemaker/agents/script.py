@@ -140,7 +140,7 @@ class ScriptAgent(ResourceAgent):
             return ActionResult(ERROR, run.refusal, 0, stderr=f"{run.stderr}{run.refusal}\n")
         is_volatile = not run.is_local or call.machine is not before
         for line in run.stderr.splitlines()[:_MAX_LOGGED_LINES]:
-            _log(call, f"error output [ {line} ]", "notice")
+            _log(call, f"error output [ {line} ]", "info" if run.status == call.request.target else "notice")
         _store_report(call, run.status)
         reasons = run.stderr.split(EXIT_REASON_PREFIX)[1:]
         reason = reasons[-1].partition("\n")[0][:_MAX_REASON_LENGTH] if reasons else ""
@@ -176,6 +176,7 @@ def build_environment(machine: Machine, request: OperationRequest) -> dict[str, 
         "OCF_ROOT": OCF_ROOT,
         "OCF_RA_VERSION_MAJOR": "1",
         "OCF_RA_VERSION_MINOR": "0" if machine.dialect.has_early_agents else "1",
+        **({} if machine.dialect.has_early_agents else {"OCF_OUTPUT_FORMAT": "text"}),
         "OCF_EXIT_REASON_PREFIX": EXIT_REASON_PREFIX,
         "OCF_RESOURCE_INSTANCE": request.resource,
         "OCF_RESOURCE_PROVIDER": request.provider,

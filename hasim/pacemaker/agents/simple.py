@@ -27,7 +27,7 @@ class AnythingAgent(ResourceAgent):
     )  # fmt: skip
 
     def _process(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
-        path = parameters.get("pidfile") or f"/run/resource-agents/anything_{resource}.pid"
+        path = parameters.get("pidfile") or f"/run/anything_{resource}.pid"
         text = machine.files.read(path).strip() if machine.files.is_file(path) else ""
         pid = int(text) if text.isdecimal() else 0
         return pid if machine.find_process(pid) is not None else None
@@ -52,7 +52,7 @@ class AnythingAgent(ResourceAgent):
             command = f"{binary} {call.parameters.get('cmdline_options', '')}".strip()
             user = call.parameters.get("user") or "root"
             pid = spawn(call.stage, call.node, binary.rpartition("/")[2], command, user=user)
-            path = call.parameters.get("pidfile") or f"/run/resource-agents/anything_{call.request.resource}.pid"
+            path = call.parameters.get("pidfile") or f"/run/anything_{call.request.resource}.pid"
             call.set_machine(call.machine.with_file(path, f"{pid}\n", now=call.stage.now))
         return ActionResult(OK, after=QUICK)
 
@@ -67,8 +67,10 @@ class AnythingAgent(ResourceAgent):
 class StateFileAgent(ResourceAgent):
     """Base class for agents without a process; a state file records that the resource is started."""
 
+    file_name: ClassVar[str] = "{agent}-{resource}.state"
+
     def _path(self, resource: str) -> str:
-        return f"/run/resource-agents/{type(self).__name__}-{resource}.state"
+        return "/run/resource-agents/" + self.file_name.format(agent=type(self).__name__, resource=resource)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the state file exists."""
@@ -87,6 +89,7 @@ class StateFileAgent(ResourceAgent):
 class MailTo(StateFileAgent):
     """ocf:heartbeat:MailTo: a mail whenever it starts or stops. The mail is a line in the system's log."""
 
+    file_name = "MailTo_{resource}"
     parameters = ("email", "subject")
 
     def _mail(self, call: AgentCall, word: str) -> None:
@@ -118,6 +121,7 @@ class MailTo(StateFileAgent):
 class DelayAgent(StateFileAgent):
     """ocf:heartbeat:Delay: each action takes a configurable number of seconds."""
 
+    file_name = "Delay_{resource}"
     parameters = ("startdelay", "stopdelay", "mondelay")
     defaults: ClassVar[Mapping[str, str]] = {"startdelay": "20", "stopdelay": "30", "mondelay": "30"}
 

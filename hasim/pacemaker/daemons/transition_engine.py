@@ -13,6 +13,7 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
+from hasim.cib.score import INFINITY
 from hasim.cib.value_parsing import parse_integer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
@@ -208,11 +209,24 @@ def fire(stage: MutableCluster, event: ScheduledEvent[events.GraphExecutionDue])
     if controller is None or controller.run is None or not is_dc(stage, dc):
         return
     run = controller.run
-    if not run.aborted:
+    if not run.aborted or _has_post_notifications(run):
         run = _fire_ready(stage, dc, run)
     set_controller(stage, dc, run=replace(run, look=None))
     if not run.pending:
         _finish_transition(stage, dc, run)
+
+
+def _is_post_notification(synapse: Synapse) -> bool:
+    return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
+
+
+def _has_post_notifications(run: ActiveTransition) -> bool:
+    """Return whether an aborted transition may still have to notify clones of actions that have run.
+
+    Pseudo-actions and synapses of infinite priority survive an abort (`should_fire_synapse` in Pacemaker).
+    """
+    has_fenced = all(run.graph.actions[number].kind == "rsc_op" for number in run.failed)
+    return has_fenced and any(_is_post_notification(synapse) for synapse in run.graph.synapses)
 
 
 def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> ActiveTransition:
@@ -225,6 +239,8 @@ def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> Active
         for place in sorted(waiting):
             synapse = run.graph.synapses[place]
             if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
+                continue
+            if run.aborted and synapse.actions[0].kind != "pseudo_event" and not _is_post_notification(synapse):
                 continue
             if any(_is_throttled(run, crowds, limits, action) for action in synapse.actions):
                 held.add(place)

@@ -92,7 +92,7 @@ def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> No
     lines = {name: build_break_command(element(daemons, name), node[name], daemons.world) for name in node}
     assert lines == {
         "state": "rm -f /run/Dummy-state.state",
-        "program": "kill -9 $(cat /run/resource-agents/anything_program.pid)",
+        "program": "kill -9 $(cat /run/anything_program.pid)",
         "unit": "kill -9 $(pidof chronyd)",
         "address": "ip addr del 192.168.0.210/24 dev ens33",
     }
