@@ -155,7 +155,7 @@ class ShellInterpreter:
             finally:
                 self.guarded -= is_condition
             is_checked = "errexit" in self.state.options and not (is_condition or self.guarded)
-            if is_checked and self.state.status and _has_own_status(pipeline):
+            if is_checked and self.state.status and syntax_tree.has_own_status(pipeline):
                 raise ShellExit(self.state.status)
 
     def _pipeline(self, tree: syntax_tree.Pipeline, streams: CommandStreams) -> None:
@@ -207,7 +207,7 @@ class ShellInterpreter:
         def run(inner: ShellInterpreter, own: CommandStreams) -> int:
             if not inner.state.is_posix:
                 inner.state.options.discard("errexit")
-            return inner.run_sequence(_expand_file_shorthand(body), own)
+            return inner.run_sequence(syntax_tree.expand_file_shorthand(body), own)
 
         status = self.run_subshell(run, streams.with_sink(1, collect(pieces)))
         self.state.status = self.substituted = status
@@ -477,28 +477,6 @@ def _format_times(real: float, portable: bool) -> str:
     return "\n" * (not portable) + "".join(
         form.format(name, seconds // 60, seconds if portable else seconds % 60) for name, seconds in rows
     )
-
-
-def _has_own_status(pipeline: syntax_tree.Pipeline) -> bool:
-    """Return whether ``set -e`` checks a pipeline itself, rather than the commands in its body."""
-    if len(pipeline.commands) != 1:
-        return True
-    command = pipeline.commands[0]
-    if isinstance(command, syntax_tree.CommandGroup):
-        return command.subshell
-    return isinstance(
-        command, syntax_tree.SimpleCommand | syntax_tree.ConditionalCommand | syntax_tree.ArithmeticCommand
-    )
-
-
-def _expand_file_shorthand(body: syntax_tree.CommandList) -> syntax_tree.CommandList:
-    """Turn the body of ``$(< file)`` into ``cat < file``."""
-    match body.items:
-        case (syntax_tree.AndOrList(syntax_tree.Pipeline((syntax_tree.SimpleCommand((), (), (redirect,)),)), ()),):
-            if redirect.operator == "<":
-                command = syntax_tree.SimpleCommand((), ((syntax_tree.LiteralText("/usr/bin/cat"),),), (redirect,))
-                return syntax_tree.CommandList((syntax_tree.AndOrList(syntax_tree.Pipeline((command,))),))
-    return body
 
 
 def _runner(command: syntax_tree.Command) -> Callable[[ShellInterpreter, CommandStreams], int]:

@@ -215,3 +215,23 @@ Command = (
     | ArithmeticCommand
     | ArithmeticForLoop
 )
+
+
+def has_own_status(pipeline: Pipeline) -> bool:
+    """Return whether ``set -e`` checks a pipeline itself, rather than the commands in its body."""
+    if len(pipeline.commands) != 1:
+        return True
+    command = pipeline.commands[0]
+    if isinstance(command, CommandGroup):
+        return command.subshell
+    return isinstance(command, SimpleCommand | ConditionalCommand | ArithmeticCommand)
+
+
+def expand_file_shorthand(body: CommandList) -> CommandList:
+    """Turn the body of ``$(< file)`` into ``cat < file``."""
+    match body.items:
+        case (AndOrList(Pipeline((SimpleCommand((), (), (redirect,)),)), ()),):
+            if redirect.operator == "<":
+                command = SimpleCommand((), ((LiteralText("/usr/bin/cat"),),), (redirect,))
+                return CommandList((AndOrList(Pipeline((command,))),))
+    return body

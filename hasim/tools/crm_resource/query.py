@@ -267,7 +267,7 @@ def show_metadata(run: Invocation) -> int:
     if text := query_script_metadata(specification):
         if run.parsed.get("output-as") == "xml":
             raise Unsupported("--show-metadata with XML output", "command", "show-metadata")
-        run.out(text)
+        run.out(text.removesuffix("\n"))
         return 0
     if text is None and (standard != "ocf" or specification in list_agent_names()):
         raise Unsupported(f"the description of the agent {specification}", "command", "show-metadata")

@@ -156,8 +156,10 @@ def test_copy_of_a_real_script_fails_over(name: str, options: str) -> None:
         "for n in 0 5 10 30 x; do OCF_CHECK_LEVEL=$n; ocf_check_level 0 10 20; done",
         "for b in ls 'ls -l' /bin/sh nosuch ''; do have_binary \"$b\"; echo $?; done; check_binary nosuch 2>&1",
         "ocf_run echo hi; echo $?; ocf_run -q -warn sh -c 'echo no; exit 4'; echo $?",
-        "ocf_pidfile_status p; echo $?; echo 4000000 > p; ocf_pidfile_status p; echo $?;"
-        " sleep 9 > /dev/null 2>&1 & echo $! > p; ocf_pidfile_status p; echo $?; ocf_stop_processes TERM 2 $!; echo $?",
+        (
+            "ocf_pidfile_status p; echo $?; echo 4000000 > p; ocf_pidfile_status p; echo $?;"
+            " sleep 9 &> /dev/null & echo $! > p; ocf_pidfile_status p && ocf_stop_processes TERM 2 $!; echo $?"
+        ),
         "for a in monitor status start monitor stop status print x; do ha_pseudo_resource n $a f; echo $?; done",
     ],
 )

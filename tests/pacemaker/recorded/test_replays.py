@@ -12,7 +12,7 @@ import pytest
 from scripts.real_nodes.compare import find_differences
 from tests.support import ROOT
 
-FOLDERS = ("random-sessions", "predicted-outages", "remote-sessions", "setting-sessions")
+FOLDERS = ("random-sessions", "predicted-outages", "remote-sessions", "script-sessions", "setting-sessions")
 RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "data" / name).glob("*.session.jsonl"))]
 
 
