@@ -6,6 +6,7 @@ the selected subcommand is imported.
 
 from __future__ import annotations
 
+import errno
 import logging
 import os
 import sys
@@ -109,6 +110,8 @@ def _describe_error(error: Exception, command: str) -> tuple[str, ExitStatus]:
             return str(error), ExitStatus.UNSUPPORTED
         case CibError():
             return str(error), ExitStatus.INVALID_CIB
+        case OSError(errno=errno.ENOSPC, filename=None):
+            return f"standard output: {error.strerror}", ExitStatus.CANNOT_WRITE
         case OSError():
             return f"{error.filename or command}: {error.strerror or error}", ExitStatus.NO_INPUT
         case UnicodeEncodeError() if error.encoding == sys.getfilesystemencoding() != "utf-8":

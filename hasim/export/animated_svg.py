@@ -6,6 +6,8 @@ disable or do not support motion show the last frame.
 
 from __future__ import annotations
 
+import re
+from bisect import bisect_right
 from collections.abc import Hashable, Iterable, Sequence
 from html import escape
 from itertools import pairwise
@@ -413,15 +415,15 @@ def _shorten_text(text: str, width: float, size: float) -> str:
     """Truncate a text with an ellipsis to fit into `width`."""
     if _measure_text(text, size) <= width:
         return text
-    while text and _measure_text(text + "…", size) > width:
-        text = text[:-1]
+    too_long = bisect_right(range(len(text)), width, key=lambda length: _measure_text(text[:length] + "…", size))
+    text = text[: max(too_long - 1, 0)]
     return text and text.rstrip() + "…"
 
 
 def _wrap_text(text: str, width: float, size: float) -> list[str]:
     """Wrap a text at spaces, or anywhere in non-ASCII words."""
     lines = [""]
-    for word in text.replace(" ", " \0").split("\0"):
+    for word in re.sub(" +", " \0", text).split("\0"):
         for piece in [word] if _measure_text(word, size) <= width and word.isascii() else word:
             if _measure_text((lines[-1] + piece).rstrip(), size) > width:
                 lines.append("")

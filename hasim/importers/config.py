@@ -59,7 +59,7 @@ MAX_QUOTED_LENGTH: Final = 160
 
 _STACK_COMMENT: Final = re.compile(r"<!-- hasim stack options: (\{.*\}) -->")
 """The comment in which `ImportedConfig.dump_sanitized` stores the settings that a CIB cannot hold."""
-_COMMENT_START: Final = re.compile(r"(?m)<!--|^\s*#")
+_COMMENT_START: Final = re.compile(r"(?m)<!--|^[^\S\n]*#")
 
 
 class ImportMode(StrEnum):

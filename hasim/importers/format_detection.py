@@ -42,9 +42,9 @@ _UNSUPPORTED_FORMATS: Final = (
     ("session", r'\s*\{\s*"hasim"\s*:'),
     ("html", r"\s*(<!doctype\s+html|<html[\s>])"),
     ("json", r'\s*[\[{]\s*["\[{\]}]'),
-    ("corosync", r"(?m)^\s*(totem|nodelist|quorum|logging)\s*\{"),
+    ("corosync", r"(?m)^[^\S\n]*(totem|nodelist|quorum|logging)\s*\{"),
     ("pcs", r"(?m)^(Cluster Name:|Corosync Nodes:|Pacemaker Nodes:|Resources:\s*$|Fencing Levels:|Stonith Devices:)"),
-    ("status", r"(?m)^\s*(Cluster Summary:|Stack: |Current DC: |\* Current DC: |Node List:|Online: \[)"),
+    ("status", r"(?m)^[^\S\n]*(Cluster Summary:|Stack: |Current DC: |\* Current DC: |Node List:|Online: \[)"),
     ("email", r"(?m)^(From|Received|Message-ID): "),
 )
 _XML: Final = re.compile(r"<\?xml|<(cib|configuration|resources)[\s>/]|^\s*<", re.ASCII)

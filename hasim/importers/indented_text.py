@@ -9,8 +9,8 @@ from typing import Final
 
 _PAIR: Final = re.compile(r"""(?<!\S)([^\s=()]+)=("(?:\\.|[^"\\])*"(?!\S)|'[^']*'(?!\S)|.*?(?=\s+[^\s=()]+=|$))""")
 _ANNOTATION: Final = re.compile(r"\(([\w-]+)(?:[:=]\s*([^()]*))?\)")
-_ID: Final = re.compile(r"(?:^|\s+)\((?:id:\s*)?([^\s()]+)\)$")
-_SHOWN_ID: Final = re.compile(r"\s+\(id:\s*[^\s()]+\)$")
+_ID: Final = re.compile(r"(?:^|(?<!\s)\s+)\((?:id:\s*)?([^\s()]+)\)$")
+_SHOWN_ID: Final = re.compile(r"(?<!\s)\s+\(id:\s*[^\s()]+\)$")
 """The id that ``pcs config --full`` appends to a pair."""
 _CONTINUATION_INDENT: Final = 4
 """Extra indentation of a wrapped line; child lines are indented less."""

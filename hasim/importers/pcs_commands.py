@@ -54,10 +54,12 @@ _MEMBERS: Final = (
 """Commands that list the cluster members; ``auth`` may also list remote nodes."""
 _VALUE_OPTIONS: Final = r"name|join|consensus|token|transport|rrpmode|(?:addr|mcast|mcastport|ttl)[01]|\w+_\w+"
 _OPTION: Final = re.compile(
-    rf"""(?<!\S)(?:-[up]\s*|--(?:{_VALUE_OPTIONS})[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)-\S+|\S+=\S*"""
+    rf"""(?<!\S)(?:-[up]\s*|--(?:{_VALUE_OPTIONS})[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)(?:-\S+|\S+=\S*)"""
 )
 _MEMBERS_END: Final = re.compile(r"[;&|#]|(?<!\S)(?:transport|totem|quorum|link)\s")
-_VARIABLE: Final = re.compile(r"""(?m)^\s*(?:export\s+)?([A-Za-z_]\w*)=("[^"\n]*"|'[^'\n]*'|[^\s;]+)\s*(?:$|;|\#)""")
+_VARIABLE: Final = re.compile(
+    r"""(?m)^[^\S\n]*(?:export\s+)?([A-Za-z_]\w*)=("[^"\n]*"|'[^'\n]*'|[^\s;]+)\s*(?:$|;|\#)"""
+)
 _REMOTE: Final = re.compile(r"\bpcs\s+cluster\s+node\s+add-(?:remote|guest)\s+([\w.-]+)")
 _NODE_MENTIONS: Final = (
     re.compile(r"\bpcs\s+(?:node|stonith)\s+(?:attribute|utilization|standby|maintenance|level add \d+)\s+([\w.-]+)"),

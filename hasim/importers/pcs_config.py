@@ -16,7 +16,7 @@ from hasim.importers.indented_text import IndentedLine, parse_outline, parse_pai
 from hasim.importers.pcs_constraints import allocate_id, parse_constraints, parse_rule
 from hasim.importers.pcs_corosync import StackSettings
 
-RESOURCE_LINE: Final = re.compile(r"(?m)^\s*Resource: \S+ \(.*\bclass=")
+RESOURCE_LINE: Final = re.compile(r"(?m)^[^\S\n]*Resource: \S+ \(.*\bclass=")
 """A line that identifies this format."""
 _SETS: Final = {
     "Attributes": "instance_attributes",

@@ -67,7 +67,7 @@ def _split_options(text: str) -> tuple[str, dict[str, str]]:
     if "non-symmetrical" in annotations:
         options["symmetrical"] = "false"
     options |= parse_pairs(annotations.get("Options", "")) | parse_pairs(words)
-    return re.split(r"\s+(?=\S+=)", words, maxsplit=1)[0], options
+    return re.split(r"(?<!\s)\s+(?=\S+=)", words, maxsplit=1)[0], options
 
 
 def _parse_simple(kind: str, line: IndentedLine, used: set[str]) -> Element | None:
@@ -85,7 +85,7 @@ def _parse_simple(kind: str, line: IndentedLine, used: set[str]) -> Element | No
 
 
 def _parse_set(words: str, id: str, used: set[str]) -> Element:
-    names = re.split(r"\s+(?=\S+=)", words, maxsplit=1)[0].split()
+    names = re.split(r"(?<!\s)\s+(?=\S+=)", words, maxsplit=1)[0].split()
     references = tuple(Element("resource_ref", {"id": name}) for name in names)
     return Element("resource_set", {"id": allocate_id(id, used), **parse_pairs(words)}, references)
 

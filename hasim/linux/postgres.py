@@ -66,7 +66,7 @@ def read_settings(machine: Machine, data: str) -> str:
     """Return the text of postgresql.conf and of the files that it includes."""
     text = machine.files.read(f"{data}/postgresql.conf") if machine.files.is_file(f"{data}/postgresql.conf") else ""
     automatic = f"{data}/postgresql.auto.conf"
-    included = re.findall(r"^\s*include(?:_if_exists)?\s*=?\s*'([^']+)'", text, re.MULTILINE)
+    included = re.findall(r"^[ \t]*include(?:_if_exists)?\s*+=?\s*'([^']+)'", text, re.MULTILINE)
     paths = [path if path.startswith("/") else f"{data}/{path}" for path in included]
     return "\n".join((text, *(machine.files.read(path) for path in (*paths, automatic) if machine.files.is_file(path))))
 

@@ -8,6 +8,8 @@ from itertools import groupby
 
 from hasim.views.palette import THEME
 
+MAX_MARKED_LENGTH = 1000
+"""Changes within longer lines are not marked, because that takes quadratic time."""
 CONTEXT = 2
 """The number of unchanged lines that are shown before and after a change."""
 MONOSPACE_STYLE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
@@ -43,6 +45,8 @@ def diff_lines(before: str, after: str) -> list[DiffLine]:
 
 
 def _diff_line(old: str, new: str) -> list[DiffLine]:
+    if max(len(old), len(new)) > MAX_MARKED_LENGTH:
+        return [DiffLine("-", old), DiffLine("+", new)]
     opcodes = [
         opcode for opcode in SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if opcode[0] != "equal"
     ]

@@ -144,7 +144,7 @@ def _run_all(stage: MutableWorld, node: str, unit: UnitFile, key: str, environme
 def _read_environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
     """Return the variables from Environment and EnvironmentFile, ignoring missing files."""
     settings = " ".join(unit.get_all("Service", "Environment"))
-    pairs = re.findall(r"[^\s\"]+=[^\s\"]*", settings)
+    pairs = re.findall(r"(?<![^\s\"])[^\s\"]+=[^\s\"]*", settings)
     for path in unit.get_all("Service", "EnvironmentFile"):
         path = path.removeprefix("-")
         lines = files.read(path).splitlines() if files.is_file(path) else []

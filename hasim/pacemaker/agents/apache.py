@@ -14,7 +14,9 @@ from hasim.linux.services import httpd
 from hasim.pacemaker.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.pacemaker.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
 
-_DIRECTIVE = re.compile(r"^\s*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE)
+_DIRECTIVE = re.compile(
+    r"^[ \t]*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE
+)
 DEFAULT_ROOT, DEFAULT_FILE = "/etc/httpd", "run/httpd.pid"
 _DEPTH = 4
 _ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"

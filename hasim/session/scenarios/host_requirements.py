@@ -192,7 +192,7 @@ def _is_default_apache(primitive: Element) -> bool:
 def find_addresses(cib: Cib) -> frozenset[str]:
     """Return all IPv4 addresses in a configuration."""
     pairs = (element.get("value") or "" for element in cib.configuration.walk() if element.tag == "nvpair")
-    return frozenset(word for text in pairs for word in re.findall(r"\d+\.\d+\.\d+\.\d+", text))
+    return frozenset(word for text in pairs for word in re.findall(r"(?<!\d)\d+\.\d+\.\d+\.\d+", text))
 
 
 def read_cluster_name(cib: Cib) -> str:

@@ -11,7 +11,7 @@ _UNITS = {
     "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hr": 3600, "hour": 3600,
     "d": 86400, "day": 86400, "w": 604800, "week": 604800,
 }  # fmt: skip
-_SPAN = re.compile(r"(\d+(?:\.\d+)?)\s*([a-z]+)\s*", re.I)
+_SPAN = re.compile(r"(?<!\d)(\d+(?:\.\d+)?)\s*([a-z]+)\s*", re.I)
 _POINT = re.compile(r"(?:(\d{4})-(\d\d?)-(\d\d?))?[ T]?(?:(\d\d?):(\d\d)(?::(\d\d))?)?")
 _DAYS = {"yesterday": -1, "today": 0, "tomorrow": 1}
 

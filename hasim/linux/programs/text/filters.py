@@ -329,7 +329,7 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
 def _parse_cut_ranges(text: str) -> Callable[[int], bool]:
     ranges = []
     for part in text.split(","):
-        match = re.fullmatch(r"(\d*)(-?)(\d*)", part)
+        match = re.fullmatch(r"(\d*+)(-?)(\d*)", part)
         if match is None or not (match[1] or match[3]):
             raise CommandUsageError("cut: invalid field value\nTry 'cut --help' for more information.")
         first = int(match[1] or 1)

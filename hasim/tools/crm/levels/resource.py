@@ -20,7 +20,7 @@ from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS, is_promotable
 
 LEVEL = CommandLevel("resource", "resources: start, stop, move, clean up")
 
-_LIFETIME = re.compile(r"PT?[0-9].*|[0-9]+.*[:-].*")
+_LIFETIME = re.compile(r"PT?[0-9].*|[0-9].*[:-].*")
 
 
 @LEVEL.command("status", "[resources ...]", aliases=("show", "list"))

@@ -1,0 +1,30 @@
+"""Long values take linear time. With a quadratic pattern, these tests would run for many minutes."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim.cib.secrets import MASK, mask_text
+from hasim.importers import parse_config
+from tests.support.cib_xml import cib, primitive
+
+LENGTH = 100_000
+
+
+@pytest.mark.parametrize("unit", ["a", "1", " ", "A1"])
+def test_long_description_and_parameter(unit: str) -> None:
+    text = f"x{unit * (LENGTH // len(unit))}x"
+    resource = primitive("app", "ocf:pacemaker:Dummy", state=text)
+    config = parse_config(cib(resource.replace("<primitive ", f'<primitive description="{text}" ', 1)))
+    assert ["app"] == list(config.create_session().running())
+
+
+@pytest.mark.parametrize("unit", [" ", "\n"])
+def test_long_gap_in_pcs_output(unit: str) -> None:
+    text = f"Resources:\n Resource: a (class=ocf provider=pacemaker type=Dummy)\n  Description: x{unit * LENGTH}x\n"
+    assert 1 == parse_config(text).resource_count
+
+
+@pytest.mark.parametrize("unit", [";", "a=", "a:", "a/", "://a:", 'pw="', "-p '", "echo ", "-n a ", "sqlplus "])
+def test_repeated_start_of_a_secret(unit: str) -> None:
+    assert mask_text(unit * (LENGTH // len(unit)) + "\n\npassword=x").endswith(MASK)
