@@ -91,14 +91,18 @@ class FenceDevice:
         text = self.parameters.get("pcmk_action_limit", "1")
         return int(text) if text.lstrip("-").isdecimal() else 1
 
+    def get_delay_range(self, target: str) -> tuple[int, int]:
+        """Return the shortest and the longest delay (ms) before the device acts on a target."""
+        base = _parse_delay_base(self.parameters.get("pcmk_delay_base", ""), target)
+        return base, max(base, parse_duration(self.parameters.get("pcmk_delay_max")) or 0)
+
     def delay(self, target: str, seed: str) -> int:
         """Return the delay (ms) before the device acts: the base, plus a random part up to the maximum.
 
         The random part is calculated from ``seed``, so that the same world always has the same delay.
         """
-        base = _parse_delay_base(self.parameters.get("pcmk_delay_base", ""), target)
-        most = parse_duration(self.parameters.get("pcmk_delay_max")) or 0
-        if most <= base:
+        base, most = self.get_delay_range(target)
+        if most == base:
             return base
         drawn = int(hashlib.md5(f"{seed} {self.id}".encode(), usedforsecurity=False).hexdigest()[:8], 16)
         return base + drawn % ((most - base) // 1000 + 1) * 1000

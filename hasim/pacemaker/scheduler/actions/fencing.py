@@ -163,7 +163,7 @@ def delay_for(cluster: WorkingSet, target: Node) -> int:
     if target.online or target.kind is not NodeKind.CLUSTER:
         return 0
     members = [node for node in cluster.nodes if node.kind is NodeKind.CLUSTER]
-    priorities = {node: _priority(node) for node in members}
+    priorities = {node: compute_node_priority(node) for node in members}
     highest = max(priorities.values(), default=0)
     if sum(node.online for node in members) > len(members) // 2:
         return 0
@@ -172,7 +172,7 @@ def delay_for(cluster: WorkingSet, target: Node) -> int:
     return priority_fencing_delay(cluster)
 
 
-def _priority(node: Node) -> int:
+def compute_node_priority(node: Node) -> int:
     """Return the sum of the priorities of the resources active on a node; a promoted instance counts one more."""
     active = [leaf for leaf in node.running if isinstance(leaf, Primitive) and not leaf.failed]
     return sum(leaf.priority + (leaf.priority != 0 and leaf.role is Role.PROMOTED) for leaf in active)

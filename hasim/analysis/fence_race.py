@@ -1,0 +1,72 @@
+"""Detect nodes that would fence each other at the same time after a network partition.
+
+The simulation always lets one of them win, so it cannot show that both may be powered off.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import combinations
+from typing import Final
+
+from hasim.analysis.faults import has_fencing
+from hasim.pacemaker.cluster_status import get_current_cib, unpack_cached
+from hasim.pacemaker.fencing.catalog import FenceDependency, FenceEffect, classify_agent
+from hasim.pacemaker.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
+from hasim.pacemaker.scheduler.actions.fencing import compute_node_priority, priority_fencing_delay
+from hasim.pacemaker.world import MutableCluster, World
+
+REQUEST_SPREAD_MS: Final = 1000
+"""The largest time between the two fencing requests that was measured on real nodes."""
+
+
+def find_fence_race(world: World) -> tuple[str, str] | None:
+    """Return two nodes that can fence each other in a partition with no delay to choose a winner, or None.
+
+    Both must be allowed to fence, through ``two_node`` or ``no-quorum-policy=ignore``. A random delay avoids the race,
+    and so do different static delays or different node priorities with ``priority-fencing-delay``.
+    """
+    cib = get_current_cib(world)
+    confs = {name: stack.corosync.conf for name, stack in world.stacks.items() if stack.corosync is not None}
+    if cib is None or not has_fencing(world):
+        return None
+    cluster = unpack_cached(cib, int(world.now), world.timezone)
+    if cluster.options.no_quorum_policy != "ignore" and not all(conf.two_node for conf in confs.values()):
+        return None
+    priorities = {node.name: compute_node_priority(node) for node in cluster.nodes if node.name in confs}
+    highest = max(priorities.values(), default=0)
+    extra = {name: 1000 * priority_fencing_delay(cluster) for name, value in priorities.items() if value == highest}
+    stage = MutableCluster(world)
+    for first, second in combinations(confs, 2):
+        one, other = _compute_delay(stage, second, first), _compute_delay(stage, first, second)
+        if one is None or other is None:
+            continue
+        if abs(one + extra.get(first, 0) - other - extra.get(second, 0)) <= REQUEST_SPREAD_MS:
+            return first, second
+    return None
+
+
+def _compute_delay(stage: MutableCluster, node: str, target: str) -> int | None:
+    """Return the static delay (ms) with which a node fences a target; None if it is random or cannot cause a race."""
+    devices = _select_devices(stage, node, target)
+    ranges = [device.get_delay_range(target) for device in devices]
+    if not devices or any(most - base > REQUEST_SPREAD_MS for base, most in ranges):
+        return None
+    agent_delays = (build_call(stage, node, device).get_milliseconds("delay") for device in devices)
+    return sum(base for base, _ in ranges) + sum(agent_delays)
+
+
+def _select_devices(stage: MutableCluster, node: str, target: str) -> Sequence[FenceDevice]:
+    """Return the first usable topology level, or single device, that can act while the target does the same."""
+    capable = {device.id: device for device in list_capable_devices(stage, node, target)}
+    levels = list(read_topology(stage, node, target).values()) or [(name,) for name in capable]
+    usable = ([capable[name] for name in level] for level in levels if capable.keys() >= set(level))
+    return next((devices for devices in usable if any(map(_can_race, devices))), [])
+
+
+def _can_race(device: FenceDevice) -> bool:
+    """Return False for agents that need the target's help, and for SCSI reservations, which the disk serializes."""
+    dependency, effect = classify_agent(device.type)
+    if effect is FenceEffect.STORAGE:
+        return dependency is not FenceDependency.SHARED_STORAGE
+    return effect is FenceEffect.POWER and dependency is not FenceDependency.TARGET_OS
