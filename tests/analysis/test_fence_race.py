@@ -39,7 +39,7 @@ def test_equal_delays_race(text: str) -> None:
         f"{SWITCH} pcmk_delay_max=15",
         f'{SWITCH} pcmk_delay_base="a:5s"',
         BOARDS.format("delay=15", ""),
-        f"{PRIORITY_DELAY}rsc_defaults priority=1",
+        f"{PRIORITY_DELAY}primitive db Dummy meta priority=1",
         f"{SWITCH} pcmk_host_list=a",
         f"{SWITCH}\nproperty stonith-enabled=false",
         f"node 3: c\n{SWITCH}",
