@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
 
+from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
 from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
@@ -71,7 +72,7 @@ def run_check(
             findings.append(replace(explained, file=name))
         report = replace(report, findings=tuple(findings))
     lang = options.lang
-    assumptions = tuple(config.list_assumptions(lang, verbose=options.verbose))
+    assumptions = (*report.assumptions, *config.list_assumptions(lang, verbose=options.verbose))
     report = replace(report, warnings=tuple(config.list_warnings(lang)), assumptions=assumptions)
     formatters = {
         "text": lambda: format_text(report, lang, verbose=options.verbose, has_baseline=baseline is not None),
@@ -107,7 +108,9 @@ def _search_outages(
     with suppress(KeyboardInterrupt):
         for _ in search.run(limit(options.seconds), MAX_DEPTH if options.seconds else 1):
             report_progress()
-    return build_report(search, lang, limit(max(DIAGNOSIS_SECONDS, options.seconds)), status, baseline)
+    report = build_report(search, lang, limit(max(DIAGNOSIS_SECONDS, options.seconds)), status, baseline)
+    races = describe_fence_race(search.initial_world, lang)
+    return replace(report, assumptions=tuple(race for race in races if race not in report.result.gaps))
 
 
 def slugify_key(key: str) -> str:

@@ -44,6 +44,7 @@ ALL_NODES: Final = "*"
 
 _EXCLUDING_KINDS: Final = frozenset({"power-off", "site-off", "broken", "unplug", "unreachable", "standby"})
 _RESTORING_KINDS: Final = frozenset({"power-on", "plug", "reachable", "online"})
+_OTHER_ADMIN_KINDS: Final = frozenset({"heal", "host-up", "plug-second", "reboot"})
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -96,7 +97,7 @@ class Disturbance:
     @property
     def is_fault(self) -> bool:
         """Whether this is a fault rather than an administrator action."""
-        return self.kind not in _COMMANDS and self.kind not in _RESTORING_KINDS | {"heal", "host-up", "reboot"}
+        return self.kind not in _COMMANDS and self.kind not in _RESTORING_KINDS | _OTHER_ADMIN_KINDS
 
     def update_excluded(self, excluded: frozenset[str]) -> frozenset[str]:
         """Return the nodes that are not expected to serve after this event, given those `excluded` before it."""
@@ -115,7 +116,8 @@ def build_inputs(world: World, event: Disturbance) -> Sequence[Mapping[str, Any]
         return [{"fault": "power-off", "node": name} for name in event.site_nodes]
     if event.kind == "site-cut":
         remote_nodes = [name for name in world.nodes if name not in event.site_nodes]
-        return [{"fault": "cut", "between": [local, remote]} for local in event.site_nodes for remote in remote_nodes]
+        cuts = [{"fault": "cut", "between": [local, remote]} for local in event.site_nodes for remote in remote_nodes]
+        return cuts if world.network.second is None else [*cuts, *({**cut, "link": 1} for cut in cuts)]
     data = _build_input(world, event)
     return [data] if data is not None else []
 
@@ -126,6 +128,9 @@ def _build_input(world: World, event: Disturbance) -> Mapping[str, Any] | None:
     match kind:
         case "power-off" | "power-on" | "broken" | "unplug" | "plug":
             return {"fault": kind, "node": node}
+        case "unplug-second" | "plug-second":
+            has_link = world.network.second is not None
+            return {"fault": kind.removesuffix("-second"), "node": node, "link": 1} if has_link else None
         case "cut" | "heal":
             return {"fault": kind, "between": [node, other]}
         case "unreachable" | "reachable":
@@ -186,6 +191,8 @@ def iter_major_faults(world: World) -> Iterator[Disturbance]:
     for name in up:
         if name not in network.unplugged:
             yield Disturbance("unplug", name)
+        if network.second is not None and name in network.second.addresses.keys() - network.second.unplugged:
+            yield Disturbance("unplug-second", name)
     for first, second in combinations(up, 2):
         if network.is_connected(first, second):
             yield Disturbance("cut", first, second)
@@ -236,9 +243,11 @@ def iter_minor_faults(world: World) -> Iterator[Disturbance]:
 
 
 def list_required_hosts(world: World) -> list[str]:
-    """List the reachable external hosts that the cluster uses: ping targets, fence devices and SBD storage."""
+    """List the reachable external hosts that the cluster uses: ping targets, fence devices, SBD storage and qnetd."""
     cib = get_current_cib(world)
     required = {*(HostRequirements(cib).hosts if cib is not None else ()), *list_sbd_storage(world).values()}
+    confs = (stack.corosync.conf for stack in world.stacks.values() if stack.corosync is not None)
+    required |= {conf.device.host for conf in confs if conf.device is not None}
     return sorted(host for host in required if host in world.network.hosts and host not in world.network.down)
 
 
@@ -300,6 +309,8 @@ def _iter_repairs(world: World) -> Iterator[Disturbance]:
             yield Disturbance("power-on", name)
         if name in network.unplugged:
             yield Disturbance("plug", name)
+        if network.second is not None and name in network.second.unplugged:
+            yield Disturbance("plug-second", name)
     for first, second in sorted(sorted(cut) for cut in network.cuts):
         yield Disturbance("heal", first, second)
     for host in sorted(network.down):

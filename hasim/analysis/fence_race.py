@@ -10,6 +10,7 @@ from itertools import combinations
 from typing import Final
 
 from hasim.analysis.faults import has_fencing
+from hasim.i18n import translate
 from hasim.pacemaker.cluster_status import get_current_cib, unpack_cached
 from hasim.pacemaker.fencing.catalog import FenceDependency, FenceEffect, classify_agent
 from hasim.pacemaker.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
@@ -44,6 +45,12 @@ def find_fence_race(world: World) -> tuple[str, str] | None:
         if abs(one + extra.get(first, 0) - other - extra.get(second, 0)) <= REQUEST_SPREAD_MS:
             return first, second
     return None
+
+
+def describe_fence_race(world: World, lang: str) -> list[str]:
+    """Return a sentence about the fence race in the language `lang`, or an empty list if there is none."""
+    race = find_fence_race(world)
+    return [] if race is None else [translate("check.gap.race", lang, first=race[0], second=race[1])]
 
 
 def _compute_delay(stage: MutableCluster, node: str, target: str) -> int | None:

@@ -14,6 +14,7 @@ from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
+from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import CheckResult, apply_baseline
@@ -180,7 +181,8 @@ class OutageSearch:
         The check fails for an entry of `config_errors`, a service that does not start, or an outage after one fault.
         It is inconclusive until every single fault has been simulated. It is also inconclusive if part of the
         configuration was lost on import, no service runs, the cluster does not settle or differs from the scheduler's
-        forecast for an unknown reason, or a worker fails.
+        forecast for an unknown reason, or a worker fails. A check without failures is inconclusive if two nodes would
+        race to fence each other.
 
         Parameters
         ----------
@@ -208,7 +210,11 @@ class OutageSearch:
         )
         sequences = tuple(finding.key for finding in findings if not finding.is_single_fault)
         gaps = (*self.list_import_gaps(lang), *self._iter_search_gaps(lang))
-        return apply_baseline(required, sequences, gaps, None if baseline is None else frozenset(baseline))
+        result = apply_baseline(required, sequences, gaps, None if baseline is None else frozenset(baseline))
+        # The race must not hide a proven failure, and with two links no single fault causes it.
+        if not result.failures and self.initial_world.network.second is None:
+            return replace(result, gaps=(*gaps, *describe_fence_race(self.initial_world, lang)))
+        return result
 
     def list_import_gaps(self, lang: str = "en") -> list[str]:
         """Describe in the language `lang` why the simulated cluster may not stand for the imported one."""

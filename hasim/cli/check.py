@@ -21,6 +21,7 @@ from hasim.importers import ConfigImportError
 
 EXAMPLES = (
     "hasim check cib.xml",
+    "hasim check cib.xml --corosync-conf corosync.conf",
     "hasim check cib.xml --format json > accepted.json",
     "hasim check cib.xml --baseline accepted.json",
     "hasim check cib.xml --seconds 600 --dask-scheduler tcp://scheduler:8786",
@@ -38,6 +39,9 @@ def add_arguments(parser: CommandParser) -> None:
     parser.usage = "%(prog)s FILE [options]\n       %(prog)s OLD NEW [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
     parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with OLD")
+    parser.add_argument(
+        "--corosync-conf", metavar="FILE", default="", help="the cluster's corosync.conf (timeouts, links and quorum)"
+    )
     parser.add_argument(
         "--seconds",
         type=make_number_type(float, allow_zero=True),
@@ -71,10 +75,12 @@ def run(args: Namespace) -> console.ExitStatus:
     options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save, args.verbose)
     with console.report_read_errors(args.baseline, ValueError):
         accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
+    with console.report_read_errors(args.corosync_conf, ValueError):
+        corosync_conf = read_text(args.corosync_conf) if args.corosync_conf else None
     configs = []
     for path in [args.file] if args.new is None else [args.file, args.new]:
         with console.report_read_errors(path, ConfigImportError, ValueError):
-            configs.append(load_config(path, args.lang, runs=False))
+            configs.append(load_config(path, args.lang, runs=False, corosync_conf=corosync_conf))
     executors = open_executor(1 if args.new else args.workers, args.dask_scheduler)
     with console.report_read_errors(path, ConfigImportError, ValueError), executors as executor:
         if args.new:
@@ -86,6 +92,6 @@ def run(args: Namespace) -> console.ExitStatus:
     for name, text in output.files.items():
         with console.report_write_errors(name):
             os.makedirs(args.save, exist_ok=True)
-            write_text(name, text, sources=[args.file, path, args.baseline])
+            write_text(name, text, sources=[args.file, path, args.baseline, args.corosync_conf])
     print(console.escape_control_characters(output.text), end="")
     return EXIT_STATUSES[output.result.verdict]

@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 CONFIG_HELP = "CIB XML, crm configuration or pcs commands"
 
 
-def load_config(path: str, lang: str, *, runs: bool = True) -> ImportedConfig:
+def load_config(path: str, lang: str, *, runs: bool = True, corosync_conf: str | None = None) -> ImportedConfig:
     """Import a configuration file and print its warnings; those about stub agents only if the cluster `runs`."""
     from hasim.importers import parse_config
 
-    config = parse_config(read_text(path))
+    config = parse_config(read_text(path), corosync_conf=corosync_conf)
     for line in config.list_warnings(lang, runs=runs):
         print(escape_control_characters(line if line.startswith(" ") else f"{path}: {line}"), file=sys.stderr)
     return config
