@@ -29,7 +29,7 @@ from hasim.pacemaker.records import FenceSuccessRecord
 from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
-from hasim.session.scenarios.header_validation import QNETD_ADDRESS
+from hasim.session.scenarios.header_validation import GATEWAY, QNETD_ADDRESS
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
@@ -68,6 +68,16 @@ def add_fencing_and_quorum_policy(world: World) -> World | None:
     """Enable fencing, and keep a node that boots without quorum from fencing the others."""
     fenced = add_fencing(world)
     return run_commands(fenced, [("", STOP_WITHOUT_QUORUM)]) if fenced is not None else None
+
+
+def add_ping_constraints(world: World, services: Sequence[str]) -> World | None:
+    """Keep the services off nodes that cannot ping the gateway."""
+    statements = [
+        f"primitive check-ping ocf:pacemaker:ping params name=uplink host_list={GATEWAY} op monitor interval=10s",
+        "clone check-ping-clone check-ping",
+        *(f"location check-uplink-{name} {name} rule -inf: not_defined uplink or uplink lte 0" for name in services),
+    ]
+    return run_commands(world, [("", f"crm configure {statement}") for statement in statements])
 
 
 def add_quorum_device(world: World) -> World | None:
@@ -266,6 +276,9 @@ class TraceDiagnoser:
                 translate("check.prevent.quorum", self._lang),
                 partial(run_commands, lines=[("", STOP_WITHOUT_QUORUM)]),
             )
+        if self._trace.events[-1].kind == "unplug" and self._worlds[-1].network.second is not None:
+            services = [outcome.service for outcome in self._trace.outcomes]
+            yield translate("check.prevent.ping", self._lang), partial(add_ping_constraints, services=services)
         if self._trace.events[-1].kind == "broken" and has_fencing(self._worlds[-2]):
             yield translate("check.prevent.outside", self._lang), add_fencing
         if self._unmonitored_resource:

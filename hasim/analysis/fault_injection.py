@@ -13,7 +13,13 @@ from hasim.analysis.state_key import compute_state_key
 from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.records import FenceRequestRecord, FenceSuccessRecord, MembershipRecord, TransitionRecord
+from hasim.pacemaker.records import (
+    FenceFailureRecord,
+    FenceRequestRecord,
+    FenceSuccessRecord,
+    MembershipRecord,
+    TransitionRecord,
+)
 from hasim.pacemaker.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
 from hasim.pacemaker.settle import is_busy
 from hasim.pacemaker.world import MutableCluster, World
@@ -63,6 +69,8 @@ MAX_SELF_RECOVERY_MS: Final = 3_600_000
 """How long to wait for the cluster to end an outage without an administrator."""
 MAX_RECHECKS: Final = 3
 """Maximum number of recheck timers to wait for during that time."""
+MAX_FENCING_WAITS: Final = 6
+"""How many periods of 600 s to wait for the DC to give up on fence devices that time out."""
 ACTIVITY_KINDS: Final = (TransitionRecord, FenceSuccessRecord, FenceRequestRecord, MembershipRecord)
 
 MONITORED_KINDS: Final = frozenset({"fails", "host-down", "unreachable"})
@@ -212,14 +220,24 @@ def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) 
 def _settle(sandbox: Sandbox, meter: DowntimeMeter) -> int | None:
     """Let the cluster settle. Return the start (ms) of an endless recovery, or None."""
     livelock = LivelockDetector()
-    if sandbox.settle(partial(_observe, meter, livelock)):
-        return None
+    for _ in range(MAX_FENCING_WAITS):
+        if sandbox.settle(partial(_observe, meter, livelock)):
+            return None
+        if livelock.start_ms is not None or not _is_retrying_fencing(sandbox.world):
+            break
     since = livelock.start_ms
     if since is None:
         if not is_busy(MutableCluster(sandbox.world)):  # The time limit expired before a slow monitor was due.
             return None
         since = sandbox.world.time - IDLE_THRESHOLD_MS
     return since if _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
+
+
+def _is_retrying_fencing(world: World) -> bool:
+    """Return whether fencing has only failed lately. The DC gives up after ``stonith-max-attempts``."""
+    return _has_activity(world, (FenceFailureRecord,), world.time - IDLE_THRESHOLD_MS) and not _has_activity(
+        world, (FenceSuccessRecord,), world.time - IDLE_THRESHOLD_MS
+    )
 
 
 def _find_last_pending_monitor(world: World, since: int) -> int:

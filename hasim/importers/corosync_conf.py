@@ -97,6 +97,8 @@ def iter_stack_notes(
         members = {name: f"192.168.0.{number}" for number, name in enumerate(list_members(cib) or DEFAULT_NODES, 1)}
         conf = read_conf(format_default_conf(dialect, (members, {}), "", sbd), dialect)
     yield ImportNote(key, "corosync.conf", (), {"settings": _summarize_conf(conf)})
+    if conf.links > 1:
+        yield ImportNote("corosync.links", "corosync.conf")
     if sbd is not None and sbd.disks:
         yield ImportNote("sbd.disks", "sbd", (), {"disks": ", ".join(sbd.disks)})
     elif sbd is not None:

@@ -66,6 +66,7 @@ ASSUMPTION_KEYS: Final = (
     "corosync",
     "corosync.pcs",
     "corosync.file",
+    "corosync.links",
     "corosync.ignored",
 )
 """Notes that ``hasim check`` lists as assumptions, in this order."""

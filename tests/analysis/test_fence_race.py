@@ -1,11 +1,19 @@
-"""Tests for the detection of fence races."""
+"""Tests for the detection of fence races, and for checks that depend on fencing and Corosync settings."""
 
 from __future__ import annotations
+
+from pathlib import Path
 
 import pytest
 
 from hasim import Session
+from hasim.analysis import Disturbance, ServiceVerdict
+from hasim.analysis.fault_injection import inject_disturbance
+from hasim.analysis.faults import iter_major_faults
 from hasim.analysis.fence_race import find_fence_race
+from hasim.cli import main
+from hasim.pacemaker.service_availability import find_services
+from tests.support.corosync_conf import DEVICE, format_conf
 
 CLUSTER = "node 1: a\nnode 2: b\nprimitive app Dummy op monitor interval=10\n"
 SWITCH = "primitive f stonith:fence_apc params ip=10.0.0.9"
@@ -55,3 +63,61 @@ def test_quorum_device_prevents_the_race() -> None:
     script = "pcs quorum device add model net host=q algorithm=ffsplit\npcs stonith create f fence_gce\n"
     assert find_fence_race(Session.from_config(script).world) is None
     assert find_fence_race(Session.from_config(script.partition("\n")[2]).world) is not None
+
+
+def check(folder: Path, text: str, conf: str = "") -> int:
+    (folder / "cluster").write_text(CLUSTER + text, encoding="utf-8")
+    (folder / "conf").write_text(conf, encoding="utf-8")
+    options = ["--corosync-conf", str(folder / "conf")] if conf else []
+    return main(["check", str(folder / "cluster"), "--seconds", "0", "--workers", "1", *options])
+
+
+@pytest.fixture
+def network_faults(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Inject only the faults of cables and servers."""
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [])
+    monkeypatch.setattr(
+        "hasim.analysis.outage_search.iter_major_faults",
+        lambda world: [fault for fault in iter_major_faults(world) if fault.node == "a" and fault.kind != "fails"],
+    )
+
+
+@pytest.mark.usefixtures("network_faults")
+@pytest.mark.parametrize(
+    ("text", "conf", "status", "expected"),
+    [
+        (SWITCH, "", 2, "Fence race"),
+        (BOARDS.format("", ""), "", 1, "Fence race"),
+        (f"{SWITCH} pcmk_delay_max=15", "", 0, "token 3000 ms"),
+        (SWITCH, format_conf("token: 9000", DEVICE), 0, "token 9000 ms, links 1, qdevice arbiter"),
+        (SWITCH, format_conf(links=2), 1, "Prevention (tested): an ocf:pacemaker:ping clone"),
+        (f"{SWITCH} pcmk_delay_max=15".replace("apc", "acp"), "", 2, "unknown fence agent fence_acp"),
+    ],
+    ids=["race", "race-and-failure", "delay", "qdevice", "two-links", "misspelled"],
+)
+def test_verdict(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], text: str, conf: str, status: int, expected: str
+) -> None:
+    assert check(tmp_path, text, conf) == status
+    assert expected in " ".join(capsys.readouterr().out.split())
+
+
+def test_second_link_and_qnetd_are_among_the_faults() -> None:
+    world = Session.from_config(CLUSTER + SWITCH, corosync_conf=format_conf(quorum=DEVICE, links=2)).world
+    for fault in (
+        Disturbance("unplug-second", "a"),
+        Disturbance("cut", "a", "b"),
+        Disturbance("host-down", "", "arbiter"),
+    ):
+        assert fault in iter_major_faults(world)
+        result = inject_disturbance(world, fault, find_services(world))
+        assert result is not None
+        assert result.world.network != world.network
+        assert result.outcomes[0].verdict is ServiceVerdict.STAYS
+
+
+def test_service_stays_down_while_fencing_times_out() -> None:
+    world = Session.from_config(CLUSTER + "location l app 10: a\nprimitive f stonith:meatware").world
+    result = inject_disturbance(world, Disturbance("power-off", "a"), find_services(world))
+    assert result is not None
+    assert result.outcomes[0].verdict is ServiceVerdict.DOWN

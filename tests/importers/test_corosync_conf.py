@@ -11,11 +11,11 @@ from hasim import Session
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.import_notes import INCOMPLETE_KEYS
 from hasim.pacemaker.corosync.conf import CorosyncConf
+from tests.support.corosync_conf import DEVICE, format_conf
 
 NODES = "node 1: a\nnode 2: b\n"
 APP = "primitive app Dummy op monitor interval=10\nproperty stonith-enabled=false\n"
 PCS_APP = "pcs property set stonith-enabled=false\npcs resource create app ocf:pacemaker:Dummy\n"
-DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffsplit\ntie_breaker: highest\n}\n}"
 PCS_CONFIG = """\
 Cluster Name: c
 Pacemaker Nodes:
@@ -37,17 +37,6 @@ Quorum:
       algorithm: lms
       host: 10.0.0.7
 """
-
-
-def format_conf(totem: str = "", quorum: str = "two_node: 1", names: str = "ab", links: int = 1) -> str:
-    nodes = "".join(
-        f"node {{\nname: {name}\nnodeid: {number}\n"
-        + "".join(f"ring{link}_addr: 10.{link}.0.{number}\n" for link in range(links))
-        + "}\n"
-        for number, name in enumerate(names, 1)
-    )
-    quorum = f"quorum {{\nprovider: corosync_votequorum\n{quorum}\n}}\n"
-    return f"totem {{\nversion: 2\n{totem}\n}}\n{quorum}nodelist {{\n{nodes}}}\n"
 
 
 def get_conf(session: Session) -> CorosyncConf:

@@ -18,6 +18,7 @@ from hasim.analysis.config_diff.evaluators import STARTUP, SchedulerEvaluator, S
 from hasim.analysis.diagnosis import TraceDiagnoser
 from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup
 from hasim.analysis.fault_injection import ServiceVerdict
+from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.formatters.fault_matrix import describe_faults
 from hasim.analysis.formatters.outages_json_junit import build_testcase, dump_json, format_testsuite, serialize_result
 from hasim.analysis.formatters.outages_text import format_diagnosis, format_names, format_preamble
@@ -84,11 +85,17 @@ def _assess(comparison: ConfigComparison, old: ImportedConfig, new: ImportedConf
         gaps += [f"{name}: {reason}" for reason in reasons]
     if comparison.skipped_count:
         gaps.append(translate("check.gap.untried", lang, count=comparison.skipped_count))
+    if not worse and not _describe_race(comparison.old, lang):
+        gaps += [f"NEW: {race}" for race in _describe_race(comparison.new, lang)]
     if not worse and not comparison.new.services:
         gaps.append(translate("check.gap.idle", lang))
     if not worse and isinstance(comparison.new, SchedulerEvaluator):
         gaps.append(translate("check.gap.static", lang))
     return CheckResult(worse, tuple(gaps))
+
+
+def _describe_race(side: object, lang: str) -> list[str]:
+    return describe_fence_race(side.search.initial_world, lang) if isinstance(side, SimulatedEvaluator) else []
 
 
 def _diagnose(change: OutcomeChange, comparison: ConfigComparison, lang: str) -> tuple[str, str]:
