@@ -36,7 +36,7 @@ CONFIGURATION: Final = """\
 node 1: {home}
 node 2: {peer}
 primitive fence-{home} stonith:fence_apc params ip=10.1.0.11 username=admin password=x pcmk_host_list={fence_target} \
-op monitor interval=60s
+pcmk_delay_base=5s op monitor interval=60s
 primitive fence-{peer} stonith:fence_apc params ip=10.1.0.12 username=admin password=x pcmk_host_list={peer} \
 op monitor interval=60s
 primitive disk ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
