@@ -24,6 +24,7 @@ from hasim.linux.shell.state import CommandStreams, InputStream, ShellState, col
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 from hasim.pacemaker.agents.ocf import EXIT_REASON_PREFIX, NOT_INSTALLED
 from hasim.pacemaker.agents.script import ScratchCluster, ScriptCommand, ScriptRun
+from hasim.pacemaker.daemons.executor import INSUFFICIENT_PRIVILEGES
 from hasim.pacemaker.world import MutableCluster
 from hasim.tools.live_access import NodeContext
 from hasim.tools.shell_runner import MachineHost, describe_refusal, make_login_state
@@ -36,6 +37,7 @@ _STEPS_PER_ACTION = 3_000_000
 """The budget of all runs of one action."""
 _FIRST_POLL_MS, _LAST_POLL_MS = 50, 1000
 _WORKING_DIRECTORY = "/var/lib/pacemaker/cores"
+_EXEC_FAILED = f"{EXIT_REASON_PREFIX}Child process was unable to execute file\n"
 _ENDLESS = "hasim does not model a script that runs this many commands; treating it as an endless loop"
 
 _WRAPPERS = frozenset(["bash", "env", "nohup", "service", "sh", "sleep", "su", "sudo", "timeout", "xargs"])
@@ -271,11 +273,14 @@ def _run_to_end(host: _ScriptHost, command: ScriptCommand, streams: CommandStrea
     state = make_login_state(host.node)
     state.cwd = _WORKING_DIRECTORY if host.tree.is_dir(_WORKING_DIRECTORY) else "/"
     try:
+        if not host.tree.get_entry(command.path).mode & 0o111:
+            streams.err(_EXEC_FAILED)
+            return ScriptRun(INSUFFICIENT_PRIVILEGES)
         parse_shebang(host.tree.read(command.path), host.tree)
         words = [command.path, command.action]
         return ScriptRun(ShellInterpreter(host, state).run_external(words, streams, dict(command.environment)))
     except BadInterpreterError:
-        streams.err(f"{EXIT_REASON_PREFIX}Child process was unable to execute file\n")
+        streams.err(_EXEC_FAILED)
         return ScriptRun(NOT_INSTALLED)
     except BudgetExceeded:
         return ScriptRun(refusal=_ENDLESS, is_endless=True)

@@ -7,6 +7,7 @@ import pickle
 import pytest
 
 from hasim import Session
+from hasim.analysis import OutageSearch
 from hasim.pacemaker.cluster_status import find_running
 
 DIRECTORY = "/usr/lib/ocf/resource.d"
@@ -170,6 +171,17 @@ def test_crm_checks_parameters_against_the_metadata() -> None:
     session.run("node1", f"sed -i 's/<parameters>//' {AGENT}")
     assert "got no meta-data" in str(session.run("node1", "crm ra info ocf:local:Mine"))
     assert "color" in session.run("node1", "ssh node2 crm ra info ocf:local:Mine").stdout
+
+
+def test_forced_action_needs_an_executable_file() -> None:
+    assert create_session().run("node1", f"chmod -x {AGENT}; crm_resource --force-check -r m").exit == 4
+
+
+def test_outage_search_runs_the_script() -> None:
+    session = create_session(start='[ "$(uname -n)" = node1 ] && touch $state')
+    session.settle()
+    summary = next(OutageSearch(session).run(lambda: True))
+    assert (summary.event.key, summary.outcomes[0].nodes) == ("power-off:node1", ())
 
 
 def test_packaged_agent_runs_by_hand() -> None:
