@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Final
 
-from hasim.analysis.diagnosis import build_monitor_command, list_monitor_intervals, run_commands
+from hasim.analysis.diagnosis import build_monitor_command, force_command, list_monitor_intervals, run_commands
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
@@ -129,7 +129,7 @@ def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[A
             if slow is None or slow.outages or not (outcome := slow.outcomes[index]).downtime:
                 continue
             command = build_monitor_command(start, part.id, promoted=part.is_promoted(start.machines[node]))
-            fixed = run_commands(start, [("", command)])
+            fixed = run_commands(start, [("", force_command(command))])
             fast = inject_disturbance(fixed, event, services) if fixed is not None else None
             if fast is not None and (fast.outcomes[index].downtime or 0) < interval / 1000:
                 trace = FaultTrace((event,), (outcome,), (slow.inputs,))

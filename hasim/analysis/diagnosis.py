@@ -95,6 +95,11 @@ def add_quorum_device(world: World) -> World | None:
     return sandbox.world if succeeded else None
 
 
+def force_command(line: str) -> str:
+    """Add ``--force`` to a crm command, which otherwise rejects stub agents and a cluster that has other errors."""
+    return line.replace("crm ", "crm --force ", 1)
+
+
 def list_monitor_intervals(world: World, node: str, resource: str) -> list[int]:
     """List the intervals (ms) of the recurring monitors that a node runs for a primitive."""
     executor = world.stacks[node].executor
@@ -119,6 +124,8 @@ MAX_REMEDIES: Final = 3
 """Maximum number of remedies to try per finding."""
 NO_FENCING: Final = "no-fencing"
 """The fact behind every service that is active twice in a cluster without fencing."""
+NO_MONITOR: Final = "no-monitor"
+"""The fact behind every failure of a resource that has no monitor."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -200,7 +207,7 @@ class TraceDiagnoser:
         if self._fenced_repeatedly:
             return ("fence-loop",)
         if self._unmonitored_resource:
-            return (f"unmonitored {self._unmonitored_resource}",)
+            return (NO_MONITOR,)
         if self._explanation is None or not self._explanation.is_problem:
             return (self.cause,)
         causes = self._explanation.causes
@@ -286,7 +293,7 @@ class TraceDiagnoser:
             description = translate(
                 "check.prevent.monitor", self._lang, resource=self._unmonitored_resource, command=line
             )
-            yield description, partial(run_commands, lines=[("", line)])
+            yield description, partial(run_commands, lines=[("", force_command(line))])
         if any(not status.quorate for status in read_statuses(self._worlds[-1]).values()):
             yield translate("check.prevent.quorum-device", self._lang), add_quorum_device
         for description, lines in (

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
-from hasim.analysis.diagnosis import NO_FENCING, Diagnosis, diagnose_inactive
+from hasim.analysis.diagnosis import NO_FENCING, NO_MONITOR, Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
 from hasim.analysis.outage_search import (
     OutageFinding,
@@ -120,7 +120,9 @@ def _group_by_cause(findings: Sequence[OutageFinding], diagnoses: Mapping[int, D
             (outcome.service, outcome.verdict, outcome.conflict) for outcome in findings[index].trace.outcomes
         }
         keys = diagnoses[index].facts
-        if NO_FENCING in keys:  # This cause is the same for every service.
+        if NO_MONITOR in keys:  # These two causes are the same for every service.
+            lost = set()
+        elif NO_FENCING in keys:
             lost = {item.service for item in findings[index].trace.outcomes if item.conflict is None}
         first = next((firsts[key] for key in keys if key in firsts and lost <= losses[firsts[key]]), index)
         losses[index] = lost

@@ -24,7 +24,7 @@ from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.pacemaker.cluster_status import get_current_cib, read_unsimulated_settings
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.service_availability import ServicePartKind, find_missing_members, find_unserved
+from hasim.pacemaker.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
 from hasim.pacemaker.settings import SettingSupport
 from hasim.pacemaker.settle import is_busy
 from hasim.pacemaker.world import MutableCluster, World
@@ -123,8 +123,8 @@ class OutageSearch:
         cib = get_current_cib(session.world)
         self.config_errors = find_config_errors(cib, int(session.world.now)) if cib is not None else ()
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
-        self.fault_count = len(self._faults)
-        self._failed_faults: set[Disturbance] = set()
+        self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
+        self.fault_count = len(self._faults) + len(self._failed_faults)
         self._is_busy = is_busy(MutableCluster(session.world))
         self._single_faults: dict[Disturbance, InjectionSummary] = {}
 
@@ -226,8 +226,8 @@ class OutageSearch:
         if added := [text for text in ignored if not any(text in reason for reason in lost)]:
             gaps.append(translate("check.gap.settings", lang, settings=", ".join(added)))
         if differences := self._unexplained_differences:
-            example = differences[0].describe(lang)
-            gaps.append(translate("check.gap.forecast", lang, count=len(differences), example=example))
+            example, reason = differences[0].describe(lang), differences[0].describe_reason(lang)
+            gaps.append(translate("check.gap.forecast", lang, count=len(differences), example=example, reason=reason))
         return [*gaps, translate("check.gap.busy", lang)] if self._is_busy else gaps
 
     @cached_property
@@ -318,6 +318,16 @@ class OutageSearch:
         """
         inputs = [*(step.input for step in self.session.history), *chain.from_iterable(trace.inputs)]
         return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
+
+
+def _iter_impossible_failures(
+    world: World, services: Iterable[Service], faults: Iterable[Disturbance]
+) -> Iterator[Disturbance]:
+    """Yield a failure for each running resource that none of `faults` can break."""
+    breakable = {event.other for event in faults if event.kind == "fails"}
+    for part in (part for service in services for part in service.parts if part.id not in breakable):
+        running = (name for name, machine in world.machines.items() if machine.on and part.is_running(machine))
+        yield Disturbance("fails", next(running, ""), part.id)
 
 
 def find_config_errors(cib: Cib, now: int) -> tuple[ImpossibleRole, ...]:

@@ -19,7 +19,8 @@ from hasim.linux.mount_table import list_mounts, remove_mount
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.agents import find_agent, is_running, resolve_agent
-from hasim.pacemaker.primitive_lookup import read_parameters
+from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances
+from hasim.pacemaker.primitive_lookup import list_instance_parameters
 from hasim.pacemaker.world import World
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
@@ -55,8 +56,13 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
     """Return the target whose loss stops the resource on the node, or None if there is none or it is not running."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
     agent = find_agent(*names, world.stub_agents)
-    machine, parameters = world.machines[node], read_parameters(primitive)
-    if agent is None or agent.in_executor or not is_running(machine, agent, parameters):
+    if agent is None or agent.in_executor:
+        return None
+    machine, cib = world.machines[node], get_current_cib(world)
+    unique = read_unique_instances(cib, int(world.now), world.timezone) if cib is not None else {}
+    instances = list_instance_parameters(primitive, unique.get(primitive.id, ()))
+    parameters = next((instance for instance in instances if is_running(machine, agent, instance)), None)
+    if parameters is None:
         return None
     if primitive.get("class") in ("systemd", "service"):
         return _find_main_process(machine, primitive.get("type") or "")

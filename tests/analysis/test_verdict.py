@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import pickle
+from collections.abc import Iterator
 from concurrent.futures import BrokenExecutor, Executor, Future
 from pathlib import Path
 from typing import Any
@@ -15,10 +16,13 @@ from hasim import Session
 from hasim.analysis import Disturbance, FaultTrace, OutageSearch, ServiceVerdict, Verdict, state_space
 from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
+from hasim.analysis.faults import iter_major_faults
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.state_space import StateSpace
 from hasim.cli import main
 from hasim.importers import parse_config
+from hasim.importers.forecast_comparison import DifferenceReason, ForecastComparison, ForecastDifference
+from hasim.pacemaker import World
 
 SAFE = """\
 pcs cluster setup demo a b c
@@ -32,9 +36,13 @@ APP = "primitive app Dummy op monitor interval=10s\n"
 
 @pytest.fixture
 def few_faults(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Inject only two faults, for tests that are about the verdict."""
+    """Inject only a few faults, for tests that are about the verdict."""
     monkeypatch.setattr("hasim.analysis.outage_search.iter_major_faults", lambda world: [Disturbance("power-off", "a")])
-    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [Disturbance("reboot", "a")])
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", iter_resource_failures)
+
+
+def iter_resource_failures(world: World) -> Iterator[Disturbance]:
+    return (event for event in iter_major_faults(world) if event.kind == "fails")
 
 
 def check(folder: Path, *texts: str, options: tuple[str, ...] = ()) -> int:
@@ -143,6 +151,24 @@ def test_dead_worker_is_inconclusive_but_loses_no_results() -> None:
     assert ["killed" in gap for gap in search.assess().gaps] == [True]
 
 
+@pytest.mark.usefixtures("few_faults")
+def test_resource_that_cannot_be_broken_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [])
+    assert ["app fails on" in gap for gap in search_single_faults(Session.from_config(SAFE)).assess().gaps] == [True]
+
+
+def test_instance_of_a_unique_clone_can_be_broken() -> None:
+    search = OutageSearch(Session.from_config(f"{UNFENCED}{APP}clone apps app meta globally-unique=true\n"))
+    assert not any("could not be simulated" in gap for gap in search.assess().gaps)
+
+
+def test_forecast_difference_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
+    session = Session.from_config(SAFE)
+    difference = ForecastDifference("resource", "app", ("a",), ("b",), DifferenceReason.UNEXPLAINED)
+    monkeypatch.setattr(ForecastComparison, "differences", (difference,))
+    assert "app: forecast a; simulated b" in OutageSearch(session).assess().gaps[0]
+
+
 def test_scheduler_alone_cannot_pass(tmp_path: Path) -> None:
     assert check(tmp_path, UNFENCED + APP + "clone many app meta clone-max=101\n") == 2
 
@@ -214,7 +240,7 @@ def diagnose(text: str, event: Disturbance) -> Diagnosis:
 
 
 def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
-    database = "primitive db ocf:pacemaker:Stateful op monitor interval=10s\nclone dbs db meta promotable=true\n"
+    database = "primitive db ocf:acme:database op monitor interval=10s\nclone dbs db meta promotable=true\n"
     diagnosis = diagnose(
         f"{UNFENCED}{database}location first dbs role=Promoted 100: a\n", Disturbance("fails", "a", "db")
     )

@@ -14,6 +14,8 @@ from hasim.pacemaker.service_availability import ServicePartKind
 
 MAX_ROWS: Final = 10
 """Rows in the short report."""
+MAX_LINES: Final = 15
+"""Lines of the short table, whose rows wrap if the names are long."""
 MAX_COLUMNS: Final = 3
 """Services side by side. The verbose report continues with further tables."""
 MAX_NAMES_LENGTH: Final = 24
@@ -37,7 +39,11 @@ def format_fault_matrix(rows: Sequence[FailoverRow], services: Sequence[str], la
     columns = [name for name in affected if name in worst]
     visible = [group for group in groups if _affects(group, columns)]
     kept = sorted(visible, key=lambda group: _measure_harm([group], columns), reverse=True)[:MAX_ROWS]
-    lines = _format_groups([group for group in visible if group in kept], columns, lang, abbreviate=True)
+    while True:
+        lines = _format_groups([group for group in visible if group in kept], columns, lang, abbreviate=True)
+        if len(lines) <= MAX_LINES or len(kept) == 1:
+            break
+        kept.pop()
     if omitted := sum(len(group.rows) for group in groups if group not in kept):
         lines += wrap_text(translate("check.table.more", lang, count=omitted))
     if omitted := len(affected) - len(columns):
