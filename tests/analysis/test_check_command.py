@@ -212,3 +212,12 @@ def test_table_aligns_wide_characters_and_prints_markup_literally() -> None:
     lines = format_table([("n" * 90, "m" * 90, "停止、" * 30)])
     assert max(map(cell_len, lines)) <= WIDTH
     assert ["".join(lines).count(character) for character in "nm停"] == [90, 90, 30]
+
+
+def test_documented_report_is_current(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    path = tmp_path / "cib.xml"
+    path.write_text(Session("tutorial").cib().text(), encoding="utf-8")
+    assert main(["check", str(path), "--seconds", "0", "--workers", "1"]) == 1
+    report = capsys.readouterr().out
+    assert len(report.splitlines()) <= 40
+    assert report in (Path(__file__).parents[2] / "docs" / "check.md").read_text(encoding="utf-8")
