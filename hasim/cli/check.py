@@ -61,7 +61,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--dask-scheduler", metavar="ADDRESS", default="", help="run the simulations on this Dask cluster"
     )
     parser.add_language_option()
-    parser.epilog = f"{parser.epilog}\n\nexit status: 0 pass, 1 fail, 2 inconclusive"
+    parser.epilog = f"exit status: 0 pass, 1 fail, 2 inconclusive\n\n{parser.epilog}"
 
 
 def run(args: Namespace) -> console.ExitStatus:
