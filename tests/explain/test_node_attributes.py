@@ -1,8 +1,11 @@
 """Stubs publish the attributes of monitoring agents, and unknown attributes are not blamed on the rule."""
 
+from pathlib import Path
+
 import pytest
 
 from hasim import Session
+from hasim.cli import main
 from hasim.importers import parse_config
 
 BASE = "property stonith-enabled=false\nprimitive app Dummy\n"
@@ -71,3 +74,10 @@ def test_attribute_of_an_unknown_agent_is_undetermined(rule: str) -> None:
 def test_rule_is_blamed_without_a_stub() -> None:
     session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
     assert session.why("app").cause.startswith("app runs nowhere: ready is not set")
+
+
+def test_check_is_inconclusive_with_an_unknown_attribute(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    path = tmp_path / "cluster.crm"
+    path.write_text("node 1: a\n" + configure("ocf:acme:watcher", "-inf: not_defined ready"), encoding="utf-8")
+    assert main(["check", str(path), "--seconds", "0", "--workers", "1"]) != 0
+    assert capsys.readouterr().out.startswith("INCONCLUSIVE")
