@@ -25,9 +25,10 @@ from hasim.cib.secrets import (
 )
 from hasim.cib.value_parsing import parse_boolean
 from hasim.linux.programs.registry import list_programs
-from hasim.linux.shell.builtins import BUILTINS
+from hasim.linux.shell.interpreter import BUILTINS
 from hasim.pacemaker.agents.storage_prerequisites import FILES
 from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
+from hasim.pacemaker.settings import NEWER_NAMES, SETTINGS
 from hasim.session.digests import recompute_digests
 from hasim.session.inputs import SessionError
 
@@ -58,7 +59,7 @@ _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
 
 def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tuple[str, ...]]:
-    """Mask all secrets, descriptions, and values of agent parameters that the simulation does not read.
+    """Mask all secrets, descriptions, and values of parameters and settings that the simulation does not read.
 
     Parameters
     ----------
@@ -87,13 +88,16 @@ def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tup
             return MASK
         if attribute == "value" and element.tag == "recipient":
             return value if re.fullmatch(r"[\w./@+-]+", value) else MASK
-        if attribute != "value" or ancestors[-1:] != ("instance_attributes",) or name in referenced:
+        if attribute != "value" or element.tag != "nvpair" or name in referenced or "utilization" in ancestors:
             return value
         if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
             return value if name.startswith("#") else _keep_first_word(value)
-        if name in LIST_PARAMETERS or name.startswith("pcmk_"):
+        if ancestors[-1] != "instance_attributes":
+            if _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
+                return value
+        elif name in LIST_PARAMETERS or name.startswith("pcmk_"):
             return value
-        if name in WORD_PARAMETERS:
+        elif name in WORD_PARAMETERS:
             return _keep_first_word(value)
         if value in nodes or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
             return value
@@ -104,6 +108,13 @@ def strip_cib(cib: Cib, numbers: dict[str, int] | None = None) -> tuple[Cib, tup
     stripped, ids = rewrite_attributes(masked, strip)
     changed = tuple(dict.fromkeys((*secret_ids, *ids)))
     return recompute_digests(cib, stripped) if changed and cib.status.children else stripped, changed
+
+
+def _is_setting(name: str) -> bool:
+    """Return whether Pacemaker reads a cluster property or meta-attribute with this name."""
+    name = name.replace("_", "-")
+    known = (*SETTINGS.values(), NEWER_NAMES.values(), ("timestamp-format",))
+    return name not in ("description", "notification-recipient") and any(name in names for names in known)
 
 
 def _keep_first_word(value: str) -> str:

@@ -10,7 +10,7 @@ import pytest
 
 import hasim
 from hasim import Session
-from hasim.cib import Cib
+from hasim.cib import Cib, parse_xml
 from hasim.cib.secrets import MASK, find_secrets
 from hasim.cli import main
 from hasim.importers import parse_config
@@ -75,6 +75,7 @@ def build_cib() -> str:
         + f'<group id="g" description="CANARY"><!-- CANARY -->{build_attributes("x", "CANARY", owner="g")}'
         + f'<primitive id="p" template="t" description="ask CANARY"><operations>{operation}</operations>'
         + build_attributes("note", "ipmitool -P CANARY", "meta_attributes", owner="p")
+        + build_attributes("description", "CANARY", "meta_attributes", owner="p2")
         + "CANARY</primitive></group>"
     )
     alert = (
@@ -181,6 +182,13 @@ def test_changed_parameter_still_restarts_only_its_resource() -> None:
     assert 2 == stripped.text().count(MASK)
     assert ["b"] == [row.resource for row in forecast_transition(stripped).summary.resources]
     assert (stripped, ()) == strip_cib(stripped)
+
+
+@pytest.mark.parametrize("name", ["stonith-action", "fencing-action", "no_quorum_policy"])
+def test_cluster_property_is_kept(name: str) -> None:
+    options = build_attributes(name, "suicide", "cluster_property_set", owner="options")
+    given = Cib.empty().with_section(parse_xml(f"<crm_config>{options}</crm_config>"))
+    assert (given, ()) == strip_cib(given)
 
 
 def test_allow_list_has_every_parameter_that_the_simulation_reads() -> None:
