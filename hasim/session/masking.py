@@ -41,7 +41,7 @@ WORD_PARAMETERS: Final = FILES | frozenset(
     ip ipaddr nic cidr_netmask netmask broadcast iflabel server addr port reconnect_interval statusurl httpd
     plug priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass
     name multiplier dampen attempts timeout failure_score pidfile state op_sleep fail_start_on email
-    active_value inactive_value interface bond ping_maxfail
+    active_value inactive_value interface bond ping_maxfail notify_delay
     startdelay stopdelay mondelay OCF_CHECK_LEVEL
     fstype force_clones force_unmount drbd_resource vgname volgrpname lvname vg_access_mode activation_mode tag
     fsid clientspec nfs_shared_infodir nfsv4_only wait_for_leasetime_on_stop source_host
