@@ -82,7 +82,7 @@ def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
 def test_number_of_recorded_checks() -> None:
     """The README quotes these numbers."""
     checks = sum(len(CHECKS & line.keys()) for path in SESSIONS for line in read_lines(path))
-    assert (len(SESSIONS), checks) == (25, 174)
+    assert (len(SESSIONS), checks) == (30, 185)
 
 
 @pytest.mark.conformance

@@ -96,6 +96,11 @@ class Dialect(StrEnum):
         return self is not Dialect.V1_1
 
     @property
+    def checks_daemon_liveness(self) -> bool:
+        """A daemon that does not answer is killed and restarted by pacemakerd."""
+        return self is not Dialect.V1_1
+
+    @property
     def publishes_feature_sets(self) -> bool:
         """Each node publishes its feature set as a node attribute."""
         return self is not Dialect.V1_1

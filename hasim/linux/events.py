@@ -64,6 +64,25 @@ class ProcessSignalled(NamedTuple):
     signal: int
 
 
+class FreezeRequested(NamedTuple):
+    """A command is about to send SIGSTOP to processes with these names; a handler may raise `Unsupported`."""
+
+    names: tuple[str, ...]
+
+
+class ProcessStopped(NamedTuple):
+    """A process was frozen by SIGSTOP."""
+
+    name: str
+
+
+class ProcessContinued(NamedTuple):
+    """A process that was frozen for ``paused`` ms has received SIGCONT."""
+
+    name: str
+    paused: int
+
+
 class ProcessEnded(NamedTuple):
     """A process has ended, either by ``signal`` or with the exit ``status``."""
 

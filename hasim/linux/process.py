@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
-from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
+from hasim.linux.events import ProcessContinued, ProcessEnded, ProcessSignalled, ProcessStarted, ProcessStopped
 from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -29,7 +29,8 @@ SIGNALS: Mapping[str, int] = MappingProxyType(
 
 KILL, TERM, HUP, INT, WINCH, STOP, CONT = 9, 15, 1, 2, 28, 19, 18
 _HARMLESS = frozenset({0, SIGNALS["CHLD"], CONT, SIGNALS["URG"], WINCH})
-_FREEZE = frozenset({STOP, SIGNALS["TSTP"], SIGNALS["TTIN"], SIGNALS["TTOU"]})
+_TERMINAL_STOPS = frozenset({SIGNALS["TSTP"], SIGNALS["TTIN"], SIGNALS["TTOU"]})
+"""The kernel discards these signals for daemons, because their process groups are orphaned."""
 _NOTHING: Mapping[str, Any] = MappingProxyType({})
 
 
@@ -38,7 +39,7 @@ class Process:
     """One process.
 
     ``started`` is in simulated milliseconds; ``unit`` is the service whose control group the process is in. While the
-    process is ``stopped``, signals other than KILL and CONT wait in ``pending``.
+    process is ``stopped`` (since ``stopped_at``), signals other than KILL and CONT wait in ``pending``.
     """
 
     pid: int
@@ -49,6 +50,7 @@ class Process:
     started: int = 0
     unit: str = ""
     stopped: bool = False
+    stopped_at: int = 0
     pending: tuple[int, ...] = ()
     data: Mapping[str, Any] = field(default_factory=lambda: _NOTHING)
 
@@ -151,15 +153,19 @@ def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     process = machine.processes.by_pid.get(pid)
     if process is None:
         raise ProcessLookupError(3, "No such process")
+    if signal in _TERMINAL_STOPS or signal == (STOP if process.stopped else CONT):
+        return
     if signal == KILL:
         reap(stage, node, pid, ExitStatus(signal=KILL))
     elif signal == CONT:
-        _change(stage, node, replace(process, stopped=False, pending=()))
+        _change(stage, node, replace(process, stopped=False, stopped_at=0, pending=()))
+        stage.emit(ProcessContinued(process.name, stage.time - process.stopped_at), node)
         for waiting in process.pending:
             if pid in stage.machines[node].processes.by_pid:
                 kill(stage, node, pid, waiting)
-    elif signal in _FREEZE:
-        _change(stage, node, replace(process, stopped=True))
+    elif signal == STOP:
+        _change(stage, node, replace(process, stopped=True, stopped_at=stage.time))
+        stage.emit(ProcessStopped(process.name), node)
     elif signal and process.stopped:
         _change(stage, node, replace(process, pending=(*process.pending, signal)))
     elif signal and process.name in GRACEFUL:

@@ -11,6 +11,7 @@ fencing        the fencer, fence devices and fence agents
 remote         Pacemaker Remote nodes and guest nodes
 sbd            self-fencing by watchdog and shared disks
 agents         resource agents
+backlog        events that wait for a frozen daemon
 simulate       execution of a transition on a CIB without machines, as in ``crm_simulate``
 faults         fault injection; `settle` advances time until the cluster is idle
 cluster_status the status according to each node; `live_cluster` is the connection for the tools
@@ -29,6 +30,7 @@ from hasim.pacemaker.daemons import action_dispatch as _dispatch
 from hasim.pacemaker.daemons import alerts as _alerts
 from hasim.pacemaker.daemons import cleanup as _cleanup
 from hasim.pacemaker.daemons import election as _election
+from hasim.pacemaker.daemons import freezing as _freezing
 from hasim.pacemaker.daemons import operation_results as _results
 from hasim.pacemaker.daemons import pacemakerd as _pacemakerd
 from hasim.pacemaker.faults import apply_fault
@@ -42,7 +44,7 @@ from hasim.pacemaker.world import MutableCluster, World
 
 _HANDLERS = (
     *(_alerts, _arbiter, _cleanup, _corosync, _dispatch, _election, _fencer, _fencing, _firewall, _pacemakerd, _power),
-    *(_remote, _results, _demand, _watch),
+    *(_freezing, _remote, _results, _demand, _watch),
 )
 """Modules that must be imported because they register event handlers."""
 

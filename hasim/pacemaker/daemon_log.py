@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.linux.log import append_log, syslog
 from hasim.linux.time_formats import MONTHS, to_local_time
@@ -11,6 +11,14 @@ if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
 
 PACEMAKER_LOG = "/var/log/pacemaker/pacemaker.log"
+
+
+class LogMessage(NamedTuple):
+    """A message of a Pacemaker daemon, with the name of the function that writes it."""
+
+    function: str
+    text: str
+    severity: str = "notice"
 
 
 def _format_timestamp(stage: MutableCluster, milliseconds: bool = False) -> str:

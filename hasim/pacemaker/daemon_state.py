@@ -14,6 +14,8 @@ from hasim.linux.fast_replace import replace
 from hasim.pacemaker.scheduler.transition import GraphAction, Transition
 
 if TYPE_CHECKING:
+    from hasim.linux.mutable_world import Handler
+    from hasim.linux.world import ScheduledEvent
     from hasim.pacemaker.corosync.conf import CorosyncConf
     from hasim.pacemaker.fencing.state import FencerState
     from hasim.pacemaker.sbd.state import SbdDaemon
@@ -71,6 +73,8 @@ class PacemakerdState:
     """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` means that it has a running Corosync.
 
     ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
+    ``failed_checks`` counts consecutive failed liveness checks by role. ``fatal`` means that it is stopping because a
+    daemon had a fatal error.
     """
 
     pid: int
@@ -80,6 +84,8 @@ class PacemakerdState:
     fail_fast: bool = False
     respawns: Mapping[str, int] = field(default_factory=dict)
     columns: tuple[int, int, int] = (0, 5, 5)
+    failed_checks: Mapping[str, int] = field(default_factory=dict)
+    fatal: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,6 +94,7 @@ class OperationRequest:
 
     ``parameters`` are the agent's (names as in its metadata), ``meta`` the ``CRM_meta_...`` attributes. ``interval``
     and ``timeout`` are in ms; ``key`` is the transition key, ``target`` the expected exit status.
+    ``lock_time`` is the start (epoch seconds) of the resource's shutdown lock, or empty.
     """
 
     resource: str
@@ -102,6 +109,7 @@ class OperationRequest:
     parameters: Mapping[str, str] = field(default_factory=dict)
     meta: Mapping[str, str] = field(default_factory=dict)
     call: int = 0
+    lock_time: str = ""
 
     @property
     def name(self) -> str:
@@ -243,7 +251,8 @@ class ControllerState:
     ``history`` has the results of operations on this node, as lrm_resource elements by resource. ``expects`` has the
     nodes that the controller knows to be expected members: each DC that it has had and, as DC, all that have joined.
     ``lost`` has the nodes that it has seen leave the membership. ``connections`` has those to Pacemaker Remote nodes,
-    by their names.
+    by their names. ``had_quorum`` means that it has been in a partition with quorum. ``waiting_for`` is the role
+    of a frozen daemon that blocks it, and ``request_timer`` the number of that request's timeout (0 once it is over).
 
     The fields from ``run`` on are used on the DC only. ``transitions`` counts the transitions, ``due`` is the number of
     the pending event that runs the scheduler. ``banned`` has each (resource, node) whose failures have reached the
@@ -269,6 +278,11 @@ class ControllerState:
     """Whether it exits without the DC's permission, which the DC treats as a failure."""
     action_limit: int = 0
     """The node-action-limit that the controller has announced; below 1 for the default."""
+    stop_parameters: Mapping[tuple[str, str], Mapping[str, str]] = field(default_factory=dict)
+    """By node and resource, the parameters of the last successful start, reload or monitor."""
+    had_quorum: bool = False
+    waiting_for: str = ""
+    request_timer: int = 0
 
     run: ActiveTransition | None = None
     transitions: int = 0
@@ -284,8 +298,9 @@ class ControllerState:
 class NodeDaemonStates:
     """All cluster software of one node.
 
-    ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by number; both survive a reboot.
-    A Pacemaker Remote node has nothing but ``remoted`` and its ``executor``.
+    ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by series (``pe-input``,
+    ``pe-warn``, ``pe-error``) and number; both survive a reboot. A Pacemaker Remote node has nothing but ``remoted``
+    and its ``executor``.
     """
 
     corosync: CorosyncState | None = None
@@ -298,9 +313,13 @@ class NodeDaemonStates:
     remoted: RemotedState | None = None
     sbd: SbdDaemon | None = None
     disk: Cib | None = None
-    inputs: tuple[Cib, ...] = ()
+    inputs: Mapping[str, tuple[Cib, ...]] = field(default_factory=dict)
     ring_sequence: int = 0
     replies: int = 0
+    frozen: frozenset[str] = frozenset()
+    """The roles of the daemons that were stopped by SIGSTOP."""
+    backlog: tuple[tuple[Handler[Any], ScheduledEvent[Any]], ...] = ()
+    """The events that wait for a frozen daemon, with their handlers; see :mod:`hasim.pacemaker.backlog`."""
 
 
 def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
@@ -344,6 +363,11 @@ def set_corosync(stage: MutableCluster, node: str, **changes: Any) -> None:
 
 
 def list_peers(stage: MutableCluster, node: str) -> list[str]:
-    """Return the members of the node's partition according to its Corosync, itself included; [] without Corosync."""
-    corosync = stage.stacks[node].corosync
-    return list(corosync.members) if corosync else []
+    """Return the members of the node's partition according to its Corosync, itself included; [] without Corosync.
+
+    A node whose Corosync is frozen reaches only itself.
+    """
+    stack = stage.stacks[node]
+    if stack.corosync is None:
+        return []
+    return [node] if "corosync" in stack.frozen else list(stack.corosync.members)

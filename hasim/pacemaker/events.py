@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from hasim.linux.events import ProcessTimer
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.daemon_state import ControllerState
+    from hasim.pacemaker.daemon_state import ControllerState, OperationRequest
     from hasim.pacemaker.daemons.executor import OperationResult
     from hasim.pacemaker.fencing.state import FenceOperation
     from hasim.pacemaker.http_client import ClientResponse
@@ -95,6 +95,35 @@ class QnetdStatusDue(NamedTuple):
 
 class WatchdogExpired(ResetTimer):
     """A watchdog that was left open resets the machine."""
+
+
+# frozen daemons
+
+
+class BacklogDue(NamedTuple):
+    """The events that have been waiting for a frozen daemon are tried again."""
+
+
+class LivenessCheckDue(NamedTuple):
+    """pacemakerd makes check number ``turn`` of its daemons; ``is_overdue`` means that the check has timed out."""
+
+    pid: int
+    turn: int
+    is_overdue: bool
+
+
+class OperationSubmitted(NamedTuple):
+    """The controller ``pid`` has sent an operation to a frozen executor; ``known`` is false for a new resource."""
+
+    pid: int
+    request: OperationRequest
+    known: bool
+
+
+class RequestTimeout(NamedTuple):
+    """A controller has had no answer from the executor about ``request``, or for None from the attribute daemon."""
+
+    request: OperationRequest | None
 
 
 # pacemakerd and its children

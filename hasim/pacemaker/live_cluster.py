@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib
+from hasim.pacemaker.backlog import is_frozen, reject_hanging_command
 from hasim.pacemaker.corosync.totem import get_delivery_delay
-from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.daemon_state import get_controller, update_stack
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.action_dispatch import clear_fail_counts
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration, update_status
@@ -67,6 +68,7 @@ class LiveCluster(FencerClient):
         return find_router_node(self.stage, self.local) or self.local
 
     def _require_cib(self) -> None:
+        reject_hanging_command(self.stage, self.node, "based")
         stack = self.stage.stacks[self.node]
         if stack.launcher is None and stack.cib is None:
             raise self.error("pacemakerd", REFUSED)
@@ -84,6 +86,7 @@ class LiveCluster(FencerClient):
         Every change goes through Corosync, even on the local node, so it waits while the ring has lost its token.
         """
         self._require_cib()
+        reject_hanging_command(self.stage, self.node, "corosync")
         if cib.configuration is not get_cib(self.stage, self.node).configuration:
             reject_unsupported(cib, self.stage.machines[self.node], self.stage.stub_agents)
             known = find_unsimulated_settings(get_cib(self.stage, self.node))
@@ -98,6 +101,7 @@ class LiveCluster(FencerClient):
         update_configuration(self.stage, self.node, cib, client, user)
 
     def _require_attrd(self) -> None:
+        reject_hanging_command(self.stage, self.node, "attrd")
         if self.stage.stacks[self.node].attributes is None:
             self._require_cib()
             raise self.error("attrd", NOT_THERE)
@@ -138,6 +142,7 @@ class LiveCluster(FencerClient):
             clear_fail_counts(self.stage, self.node, host, resource, task)
 
     def _require_controller(self) -> None:
+        reject_hanging_command(self.stage, self.node, "controld")
         controller = self.stage.stacks[self.node].controller
         if controller is None:
             self._require_cib()
@@ -178,11 +183,16 @@ class LiveCluster(FencerClient):
     def designated_controller(self) -> str:
         """Return the DC as the local controller knows it, or ""."""
         self._require_controller()
+        if is_frozen(self.stage, self.node, "corosync"):
+            return get_controller(self.stage, self.node).dc
         return find_dc(self.stage, self.node)
 
     def controller_state(self, node: str) -> str:
         """Return the state of a node's controller, such as S_IDLE."""
         self._require_controller()
+        reject_hanging_command(self.stage, node, "controld")
+        if node != self.node:
+            reject_hanging_command(self.stage, self.node, "corosync")
         controller = self.stage.stacks[node].controller if node in self._partition() else None
         if controller is None:
             raise self.error("controld", "No such device or address")
@@ -190,6 +200,7 @@ class LiveCluster(FencerClient):
 
     def launcher_state(self) -> str:
         """Return pacemakerd's response to a ping: running or shutting down."""
+        reject_hanging_command(self.stage, self.local, "pacemakerd")
         launcher = self.stage.stacks[self.local].launcher
         if launcher is None:
             raise self.error("pacemakerd", REFUSED)

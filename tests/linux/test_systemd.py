@@ -121,14 +121,17 @@ def test_restart_without_a_pause() -> None:
         ("KillMode=none", ["low", "child"]),
     ],
 )
-def test_what_is_left_after_a_stop_that_takes_too_long(settings: str, left: list[str]) -> None:
-    """systemd.kill(5), for a main process and its child that hang."""
+def test_what_is_left_after_a_stop_that_takes_too_long(
+    settings: str, left: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """systemd.kill(5), for a main process and its child that ignore SIGTERM."""
+    monkeypatch.setattr("hasim.linux.process.GRACEFUL", {"low", "child"})
     bench = stage()
     write_unit(bench, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
     run(bench, "systemctl start low")
     main = find_pids(bench, "node1", "low")[0]
     spawn(bench, "node1", "child", parent=main)
-    run(bench, "pkill -STOP low; pkill -STOP child; systemctl stop low")
+    run(bench, "systemctl stop low")
     assert left == [name for name in ("low", "child") if find_pids(bench, "node1", name)]
     assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(bench, "low")
 

@@ -61,6 +61,26 @@ def test_with_three_disks_a_node_outlives_the_loss_of_one_storage_but_of_two_onl
     assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "disks")]
 
 
+def test_frozen_corosync_costs_its_node_without_a_disk() -> None:
+    session = cluster(3, properties="stonith-watchdog-timeout=10")
+    run(session, "node1", ON_3)
+    session.settle()
+    assert session.run("node3", "kill -STOP $(pidof pacemaker-based)").exit == 3
+    run(session, "node3", "pkill -STOP corosync")
+    session.settle()
+    [reset], [fenced] = records(session, "watchdog"), records(session, "fenced")
+    assert (reset.node, reset.details["why"]) == ("node3", "corosync")
+    assert reset.time < fenced.time
+
+
+def test_suicide_policy_resets_a_node_without_quorum_although_it_reads_its_disk() -> None:
+    session = cluster(3, DISK, properties="stonith-watchdog-timeout=10 no-quorum-policy=suicide")
+    session.fault("cut", between=["node3", "node1"])
+    session.fault("cut", between=["node3", "node2"])
+    session.wait(6)
+    assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "quorum")]
+
+
 def test_sbd_that_is_frozen_or_killed_costs_its_node() -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
     run(session, "node3", "pkill -STOP sbd")

@@ -14,7 +14,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
 from hasim.linux.machine import UnitState
-from hasim.linux.process import KILL, SIGNALS, ExitStatus, Process, kill
+from hasim.linux.process import CONT, KILL, SIGNALS, ExitStatus, Process, kill
 from hasim.linux.services.exec_lines import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
 from hasim.linux.services.unitfile import UnitFile
 
@@ -200,6 +200,7 @@ def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:
         _mark_stopped(stage, node, unit, ExitStatus())
     for pid in [main] * (mode != "none") + others * (mode == "control-group"):
         _signal(stage, node, pid, unit.kill_signal)
+        _signal(stage, node, pid, CONT)  # so that a frozen process can handle the signal
 
 
 def _list_processes(stage: MutableWorld, node: str, name: str) -> list[Process]:

@@ -124,9 +124,15 @@ class Apache(ResourceAgent):
         return self.pid(machine, parameters) != 0
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether any server process is alive: workers keep answering after their parent is killed."""
+        """Return whether any server process is alive: workers keep answering after their parent is killed.
+
+        A server whose workers are all frozen does not answer.
+        """
         path = self._config(parameters)
         processes = machine.processes.find_by_name("httpd")
+        workers = [process for process in processes if httpd.is_worker(machine, process)]
+        if workers and all(process.stopped for process in workers):
+            return False
         return any(path in process.command for process in processes) or self.is_running(machine, parameters)
 
     def _validate(self, call: AgentCall) -> str:

@@ -9,6 +9,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import requires
 from hasim.pacemaker.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
 from hasim.pacemaker.corosync.startup import StartupError, read_files
 from hasim.pacemaker.corosync.totem import count_links, form_ring, is_link_up, update_membership
@@ -72,6 +73,7 @@ def _find_conf(stack: NodeDaemonStates) -> CorosyncConf | None:
 
 
 @on(events.CorosyncReady)
+@requires("corosync")
 def on_ready(stage: MutableCluster, event: ScheduledEvent[events.CorosyncReady]) -> None:
     """Form a single-node ring when Corosync has started, and begin communicating with other nodes."""
     corosync = stage.stacks[event.node].corosync
@@ -106,6 +108,7 @@ def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) ->
 
 
 @on(events.CorosyncExitDue)
+@requires("corosync")
 def leave(stage: MutableCluster, event: ScheduledEvent[events.CorosyncExitDue]) -> None:
     """End the process after an orderly shutdown."""
     corosync = stage.stacks[event.node].corosync
@@ -172,6 +175,7 @@ def _log_link_changes(stage: MutableCluster, node: str) -> None:
 
 
 @on(events.LastManStandingDue)
+@requires("corosync")
 def on_last_man_standing(stage: MutableCluster, event: ScheduledEvent[events.LastManStandingDue]) -> None:
     """Reduce the expected votes when the last_man_standing window has passed."""
     corosync = stage.stacks[event.node].corosync

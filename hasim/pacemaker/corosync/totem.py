@@ -14,6 +14,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.reachability import lookup_hosts_file
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import is_frozen
 from hasim.pacemaker.corosync.conf import NodeEntry, is_loopback
 from hasim.pacemaker.corosync.qdevice import gives_vote
 from hasim.pacemaker.corosync.votequorum import adopt_expected_votes, can_lower_expected_votes, recalculate_quorum
@@ -38,6 +39,8 @@ def can_communicate(stage: MutableCluster, node: str, other: str) -> bool:
         return True
     a, b = stage.stacks[node].corosync, stage.stacks[other].corosync
     if a is None or b is None or not (a.ring[1] and b.ring[1]):
+        return False
+    if is_frozen(stage, node, "corosync") or is_frozen(stage, other, "corosync"):
         return False
     if is_loopback(a.bound) or is_loopback(b.bound):
         return False
@@ -105,6 +108,7 @@ def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
     group first.
     """
     running = [n for n in stage.nodes if (c := stage.stacks[n].corosync) is not None and c.ring[1]]
+    running = [name for name in running if not is_frozen(stage, name, "corosync")]
     rest = sorted(running, key=lambda n: _get_node_id(stage, n))
     groups = []
     while rest:
@@ -198,7 +202,7 @@ def on_token_loss(stage: MutableCluster, event: ScheduledEvent[events.TokenLost]
 
 def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent[events.TokenWarning | events.TokenLost]) -> bool:
     corosync = stage.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data.pid:
+    if corosync is None or corosync.pid != event.data.pid or is_frozen(stage, event.node, "corosync"):
         return False
     return not all(can_communicate(stage, event.node, member) for member in corosync.members)
 

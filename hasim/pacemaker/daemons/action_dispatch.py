@@ -6,15 +6,17 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import is_frozen, requires
 from hasim.pacemaker.corosync.totem import get_delivery_delay
-from hasim.pacemaker.daemon_state import ActiveTransition, OperationRequest, get_controller, set_controller
+from hasim.pacemaker.daemon_state import ActiveTransition, OperationRequest, get_controller, list_peers, set_controller
 from hasim.pacemaker.daemons import attributes, executor, operation_history
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
+from hasim.pacemaker.daemons.blocked_requests import wait_for_executor
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.controller import list_controllers, log, schedule_exit
-from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
+from hasim.pacemaker.daemons.executor import COMPLETE, NOT_CONNECTED, OperationResult
 from hasim.pacemaker.daemons.status_edits import put_operation, put_resource, put_state
-from hasim.pacemaker.daemons.transition_engine import confirm
+from hasim.pacemaker.daemons.transition_engine import abort, confirm
 from hasim.pacemaker.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.pacemaker.remote.router_node import find_router_node, is_linked
 from hasim.pacemaker.scheduler.transition import GraphAction
@@ -26,13 +28,23 @@ MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload
 TOLD = MOVING | {"start", "migrate_from"}
 """Operations whose start is recorded as an event."""
 
-NOT_CONNECTED = 8
-"""The execution status of an operation that could not be passed to a Pacemaker Remote node."""
+_DEFINING = frozenset({"start", "reload", "reload-agent", "monitor"})
+"""Operations whose parameters are used for the next stop (`update_history_cache` in controld_execd.c)."""
+
 RESEND = 500
 """Time in ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
 
 
+def _list_involved_nodes(stage: MutableCluster, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
+    """Return the DC and, unless the DC executes the action itself, the member that does."""
+    dc, action = event.node, event.data.action
+    host = action.router_node or action.node
+    is_sent = action.operation != "stonith" and action.mode != "cib" and host in list_peers(stage, dc)
+    return [dc, host] if is_sent else [dc]
+
+
 @on(events.ActionDispatched)
+@requires("controld", "corosync", nodes=_list_involved_nodes)
 def dispatch(stage: MutableCluster, event: ScheduledEvent[events.ActionDispatched]) -> None:
     """Execute an action of the transition graph that the DC has started."""
     dc, action = event.node, event.data.action
@@ -42,6 +54,10 @@ def dispatch(stage: MutableCluster, event: ScheduledEvent[events.ActionDispatche
         return
     if action.operation == "stonith":
         stage.emit(events.FenceActionDispatched(transition=run.number, action=action), dc)
+    elif action.mode == "cib" and action.primitive is not None:
+        operation_history.drop_recorded_history(stage, dc, action.node, action.primitive.id)
+        confirm(stage, dc, run.number, action.id)
+        abort(stage, dc, "Resource state removal")
     elif (action.router_node or action.node) not in list_controllers(stage, dc):
         if action.operation != "do_shutdown":
             confirm(stage, dc, run.number, action.id, failed=True)
@@ -58,6 +74,9 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
     node = action.node
     host = action.router_node or node
     request = build_request(stage, dc, run, action)
+    if request.operation == "stop":  # The configuration may have changed since the resource was started.
+        started_with = get_controller(stage, host).stop_parameters.get((node, request.resource), request.parameters)
+        request = replace(request, parameters=started_with)
     if host != node and find_router_node(stage, node) != host:
         text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
         log(stage, host, "do_lrm_invoke", text, "error")
@@ -65,8 +84,7 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         operation_history.store_result(stage, node, outcome, host)
         stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
-    if request.operation in MOVING:
-        executor.cancel(stage, node, request.resource)
+    cancelled = executor.cancel(stage, node, request.resource) if request.operation in MOVING else []
     known = request.resource in operation_history.get_history(stage, node)
     text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(stage, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
@@ -77,7 +95,9 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         stage.record(
             OperationStartRecord(stage.time, node, message, resource=request.resource, operation=request.operation)
         )
-    if executor.submit(stage, node, request, known=known) < 0:
+    if is_frozen(stage, node, "execd"):
+        wait_for_executor(stage, node, request, known=known, cancelled=bool(cancelled))
+    elif executor.submit(stage, node, request, known=known) < 0:
         confirm(stage, dc, run.number, action.id, failed=True)
     elif executor.is_postponed(request):
         confirm(stage, dc, run.number, action.id)
@@ -108,6 +128,7 @@ def build_request(stage: MutableCluster, dc: str, run: ActiveTransition, action:
         target=action.target_rc,
         parameters=parameters,
         meta=meta,
+        lock_time=action.shutdown_lock,
     )
 
 
@@ -118,7 +139,12 @@ def _record_pending(stage: MutableCluster, node: str, request: OperationRequest)
     first run fails, because the failure gets an entry of its own.
     """
     host = find_router_node(stage, node)
-    if not stage.dialect.records_pending or not host or stage.stacks[host].cib is None:
+    if (
+        not stage.dialect.records_pending
+        or not host
+        or stage.stacks[host].cib is None
+        or is_frozen(stage, host, "based")
+    ):
         return
     name = operation_history.get_entry_id(stage.dialect, request)
     pending = OperationResult(request, operation_history.PENDING_RC, operation_history.PENDING, "", stage.time, 0)
@@ -196,13 +222,13 @@ def _shut_down(stage: MutableCluster, dc: str, run: ActiveTransition, action: Gr
 _BY_CONTROLLER = {
     "cancel": _cancel,
     "delete": _delete,
-    "lrm_delete": _delete,
     "clear_failcount": _clear_failcount,
     "do_shutdown": _shut_down,
 }
 
 
 @on(events.OperationCompleted)
+@requires("controld")
 def on_result(stage: MutableCluster, event: ScheduledEvent[events.OperationCompleted]) -> None:
     """Log the result of an operation and send it to the CIB; it waits while the ring has lost its token."""
     node, outcome = event.node, event.data.result
@@ -215,14 +241,19 @@ def on_result(stage: MutableCluster, event: ScheduledEvent[events.OperationCompl
         return
     updates = controller.updates + 2
     set_controller(stage, host, updates=updates)
+    request = outcome.request
+    if request.operation in _DEFINING and not operation_history.is_failure(outcome):
+        known = {**controller.stop_parameters, (node, request.resource): request.parameters}
+        set_controller(stage, host, stop_parameters=known)
     _log_result(stage, host, node, outcome, updates)
-    if wait := get_delivery_delay(stage, host):
+    if (wait := get_delivery_delay(stage, host)) or is_frozen(stage, host, "corosync", "based"):
         stage.schedule(wait, events.ResultDelivered(result=outcome, host=host, controller=controller.pid), node)
     else:
         _store(stage, node, outcome)
 
 
 @on(events.ResultDelivered)
+@requires("corosync", "based")
 def on_result_delivered(stage: MutableCluster, event: ScheduledEvent[events.ResultDelivered]) -> None:
     """Deliver a result that waited for the ring, if the controller that sent it is still running."""
     controller = stage.stacks[event.data.host].controller
@@ -239,9 +270,11 @@ def _store(stage: MutableCluster, node: str, outcome: OperationResult) -> None:
 def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationResult, updates: int) -> None:
     request = outcome.request
     timed_out = outcome.status == executor.TIMED_OUT
-    summary = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(
-        outcome.status, operation_history.describe_rc(outcome.rc)
-    )
+    summary = {
+        executor.TIMED_OUT: "Timed Out",
+        executor.MISSING: "Not installed",
+        NOT_CONNECTED: "Internal communication failure",
+    }.get(outcome.status, operation_history.describe_rc(outcome.rc))
     after = f" after {request.timeout // 1000}s" if timed_out else ""
     reason = f" ({outcome.reason})" if outcome.reason else ""
     confirmed = "unconfirmed" if request.interval else "confirmed"
@@ -250,7 +283,7 @@ def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationR
     )
     end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
     end += "" if timed_out else f" rc={outcome.rc}"
-    log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
+    log(stage, host, "log_executor_event", f"{text} | {end}", "notice" if outcome.status == COMPLETE else "error")
     has_failed = operation_history.is_failure(outcome)
     record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
     if outcome.status == COMPLETE or has_failed:

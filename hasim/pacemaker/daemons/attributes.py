@@ -16,6 +16,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import is_frozen, requires
 from hasim.pacemaker.corosync.totem import get_delivery_delay
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import AttrdState, TransientAttribute, list_peers, update_stack
@@ -84,7 +85,7 @@ def update(
     daemon = stage.stacks[node].attributes if node else None
     if daemon is None:
         return
-    if wait := get_delivery_delay(stage, node):
+    if (wait := get_delivery_delay(stage, node)) or is_frozen(stage, node, "attrd", "corosync"):
         stage.schedule(
             wait, events.AttributeUpdateDelivered(daemon.pid, host, name, text, delay, set_delay, cause), node
         )
@@ -107,6 +108,7 @@ def update(
 
 
 @on(events.AttributeUpdateDelivered)
+@requires("attrd", "corosync")
 def on_update_delivered(stage: MutableCluster, event: ScheduledEvent[events.AttributeUpdateDelivered]) -> None:
     """Deliver a change that waited for the ring, if the daemon that sent it is still running."""
     daemon, data = stage.stacks[event.node].attributes, event.data
@@ -156,6 +158,7 @@ def _log(stage: MutableCluster, node: str, host: str, name: str, old: str | None
 
 
 @on(events.DampeningExpired)
+@requires("corosync")
 def on_dampening_expired(stage: MutableCluster, event: ScheduledEvent[events.DampeningExpired]) -> None:
     """Write an attribute when its delay is over, through another node if the daemon that started the timer is gone."""
     if stage.stacks[event.node].attributes is not None:
@@ -169,7 +172,7 @@ def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> N
     """
     daemon = stage.stacks[node].attributes
     cib = stage.stacks[node].cib
-    if daemon is None or cib is None:
+    if daemon is None or cib is None or _is_writer_frozen(stage, node):
         return
     values = daemon.attributes.get(name, TransientAttribute()).values
     known = {*values, *list_attrd_nodes(stage, node)}
@@ -189,6 +192,12 @@ def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> N
     changes = {host: text for host, text in wanted.items() if before[host] != text}
     _record(stage, node, name, changes, cause)
     stage.emit(events.AttributeWritten(name=name, changes=changes), node)
+
+
+def _is_writer_frozen(stage: MutableCluster, node: str) -> bool:
+    """Return whether the elected writer is frozen; it writes everything when it continues, and so does a successor."""
+    frozen = (stage.stacks[name].attributes for name in list_peers(stage, node) if is_frozen(stage, name, "attrd"))
+    return any(daemon is not None and daemon.writer for daemon in frozen)
 
 
 def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:

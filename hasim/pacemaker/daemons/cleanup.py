@@ -5,13 +5,14 @@ from __future__ import annotations
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
-from hasim.pacemaker.daemon_state import OperationRequest, get_controller, update_stack
+from hasim.pacemaker.backlog import requires
+from hasim.pacemaker.daemon_state import OperationRequest, get_controller, list_peers, update_stack
 from hasim.pacemaker.daemons import executor
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
 from hasim.pacemaker.daemons.controller import list_controllers
 from hasim.pacemaker.daemons.election import put_property
 from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
-from hasim.pacemaker.daemons.operation_history import drop_history, get_history
+from hasim.pacemaker.daemons.operation_history import drop_history, drop_recorded_history, get_history
 from hasim.pacemaker.records import CleanupRecord
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.scheduler.transition import PrimitiveReference
@@ -27,13 +28,22 @@ def request_delete(stage: MutableCluster, asker: str, resource: str, node: str) 
 
 
 @on(events.HistoryDeletionRequested)
+@requires("controld", "corosync", "based")
 def delete_history(stage: MutableCluster, event: ScheduledEvent[events.HistoryDeletionRequested]) -> None:
-    """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again."""
+    """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again.
+
+    The history of an offline node is deleted from the CIB only, which ends a shutdown lock.
+    """
     node, resource = event.node, event.data.resource
     host = find_router_node(stage, node)
-    if host and stage.stacks[host].controller is not None and stage.stacks[host].cib is not None:
-        executor.unregister(stage, node, resource)
-        drop_history(stage, node, resource)
+    is_online = host in list_peers(stage, event.data.asker) and stage.stacks[host].controller is not None
+    host = host if is_online else event.data.asker
+    if stage.stacks[host].controller is not None and stage.stacks[host].cib is not None:
+        if is_online:
+            executor.unregister(stage, node, resource)
+            drop_history(stage, node, resource)
+        else:
+            drop_recorded_history(stage, host, node, resource)
         stage.imported_status = stage.imported_status.without(node, resource)
         stage.record(
             CleanupRecord(stage.time, node, f"the history of {resource} on {node} is cleaned up", resource=resource)
@@ -59,6 +69,7 @@ def request_failure(stage: MutableCluster, asker: str, reference: PrimitiveRefer
 
 
 @on(events.ResourceFailureRequested)
+@requires("controld", "corosync", "based")
 def record_failure(stage: MutableCluster, event: ScheduledEvent[events.ResourceFailureRequested]) -> None:
     """Make the controller handle a failed operation that never ran."""
     node, reference = event.node, event.data.reference
@@ -89,6 +100,7 @@ def request_reprobe(stage: MutableCluster, asker: str, node: str | None) -> None
 
 
 @on(events.ReprobeRequested)
+@requires("controld", "corosync", "based")
 def delete_all_histories(stage: MutableCluster, event: ScheduledEvent[events.ReprobeRequested]) -> None:
     """Delete the histories of all resources on a node."""
     node, host = event.node, find_router_node(stage, event.node)

@@ -5,23 +5,32 @@ from __future__ import annotations
 from collections.abc import Mapping
 from hashlib import md5
 
-from hasim.cib import Element
+from hasim.cib import Dialect, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.cib.rule import RuleContext
-from hasim.cib.value_parsing import parse_integer
+from hasim.cib.value_parsing import is_true, parse_integer
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import is_frozen, requires
 from hasim.pacemaker.daemon_log import log_pacemaker
-from hasim.pacemaker.daemon_state import ControllerState, get_controller, list_peers, set_controller, update_stack
+from hasim.pacemaker.daemon_state import (
+    ControllerState,
+    get_controller,
+    get_corosync,
+    list_peers,
+    set_controller,
+    update_stack,
+)
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, get_cib, store
 from hasim.pacemaker.daemons.membership_log import log_initial_membership
-from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.pacemaker.daemons.pacemakerd import daemon_name, fail_controller, get_child_pid
+from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.settings import NEWER_NAMES
 from hasim.pacemaker.world import MutableCluster
 
@@ -92,6 +101,16 @@ def find_dc(stage: MutableCluster, node: str) -> str:
     return next((name for name in list_controllers(stage, node) if is_dc(stage, name)), "")
 
 
+def list_event_dc(stage: MutableCluster, event: ScheduledEvent[object]) -> list[str]:
+    """Return the DC of an event's partition, for :func:`hasim.pacemaker.backlog.requires`."""
+    return [find_dc(stage, find_router_node(stage, event.node) or event.node)]
+
+
+def list_event_controllers(stage: MutableCluster, event: ScheduledEvent[object]) -> list[str]:
+    """Return the nodes with a controller in an event's partition, for :func:`hasim.pacemaker.backlog.requires`."""
+    return list_controllers(stage, event.node)
+
+
 def get_cluster_option(stage: MutableCluster, node: str, name: str, default: str) -> str:
     """Return the effective value of a cluster property in the node's copy of the CIB, under either of its names."""
     cib = stage.stacks[node].cib
@@ -111,6 +130,34 @@ def announce_action_limit(stage: MutableCluster, node: str) -> None:
     set_controller(
         stage, node, action_limit=parse_integer(get_cluster_option(stage, node, "node-action-limit", "0")) or 0
     )
+
+
+def is_shutdown_lock_enabled(stage: MutableCluster, node: str) -> bool:
+    """Return whether resources stay locked to a node that shuts down cleanly."""
+    return is_true(get_cluster_option(stage, node, "shutdown-lock", "false"))
+
+
+def must_self_fence(stage: MutableCluster, node: str) -> bool:
+    """Return whether a node has lost the quorum that it once had, and no-quorum-policy demands fencing for that.
+
+    A cluster that is still waiting for its first quorum is never fenced (`ever_had_quorum` in
+    daemons/controld/controld_membership.c).
+    """
+    controller, corosync = stage.stacks[node].controller, stage.stacks[node].corosync
+    if controller is None or corosync is None or corosync.quorate or not controller.had_quorum:
+        return False
+    policy = get_cluster_option(stage, node, "no-quorum-policy", "stop").lower()
+    return policy == "suicide" or (policy == "fence" and stage.dialect is Dialect.V3_0)
+
+
+def track_quorum(stage: MutableCluster, node: str) -> bool:
+    """Remember that a node has quorum, or reset it if it must fence itself and runs sbd; return whether it stays up."""
+    if get_corosync(stage, node).quorate:
+        set_controller(stage, node, had_quorum=True)
+    elif stage.stacks[node].sbd is not None and must_self_fence(stage, node):
+        stage.schedule(0, events.SbdWatchdogExpired(booted=stage.machines[node].booted, why="quorum"), node)
+        return False
+    return True
 
 
 @on(events.ControllerStarted)
@@ -138,6 +185,7 @@ def _is_too_early(stage: MutableCluster, node: str) -> bool:
 
 
 @on(events.ControllerReady)
+@requires("controld", "corosync", "based", "execd")
 def on_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerReady]) -> None:
     """Finish the controller's start: it appears to the others and waits for a DC.
 
@@ -153,6 +201,7 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerReady
         return
     announce_action_limit(stage, node)
     log_initial_membership(stage, node)
+    track_quorum(stage, node)
     log(stage, node, "do_started", "Pacemaker controller successfully started and accepting connections")
     set_state(stage, node, "S_PENDING")
     stage.emit(events.ControllerAppeared(), node)
@@ -195,11 +244,11 @@ def on_scheduler_exit(stage: MutableCluster, event: ScheduledEvent[events.Schedu
     Only the DC is connected to its scheduler (`handle_disconnect` in daemons/controld/controld_schedulerd.c).
     """
     if is_dc(stage, event.node):
-        log(stage, event.node, "handle_disconnect", "Lost connection to the scheduler", "crit")
-        finish(stage, event.node, get_controller(stage, event.node).pid, 1)
+        fail_controller(stage, event.node, "schedulerd", "save_cib_contents")
 
 
 @on(events.ControllerShutdownRequested)
+@requires("controld", "attrd")
 def shutdown(stage: MutableCluster, event: ScheduledEvent[events.ControllerShutdownRequested]) -> None:
     """Shut the controller down, as pacemakerd requests; the DC must first stop all resources on the node.
 
@@ -215,7 +264,7 @@ def shutdown(stage: MutableCluster, event: ScheduledEvent[events.ControllerShutd
     stage.schedule(limit, events.ShutdownEscalationDue(controller.pid), node)
     set_controller(stage, node, stopping=True)
     if stage.stacks[node].attributes is not None:
-        if controller.joined and find_dc(stage, node):
+        if controller.joined and (find_dc(stage, node) or is_frozen(stage, node, "corosync")):
             request_shutdown(stage, node)
             return
         if controller.state == "S_ELECTION" or is_dc(stage, node):
@@ -241,6 +290,7 @@ def request_shutdown(stage: MutableCluster, node: str) -> None:
 
 
 @on(events.ControllerExitDue)
+@requires("controld")
 def leave(stage: MutableCluster, event: ScheduledEvent[events.ControllerExitDue]) -> None:
     """End the controller's process cleanly."""
     controller = stage.stacks[event.node].controller

@@ -6,6 +6,7 @@ from hasim.cib import Cib, Dialect, Element
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import requires
 from hasim.pacemaker.daemon_state import get_controller, get_corosync, set_controller
 from hasim.pacemaker.daemons import cibstore, status_edits
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, merge, write_all
@@ -15,10 +16,14 @@ from hasim.pacemaker.daemons.controller import (
     find_dc,
     get_dc_deadtime,
     is_dc,
+    is_shutdown_lock_enabled,
     list_controllers,
+    list_event_controllers,
+    list_event_dc,
     log,
     request_shutdown,
     set_state,
+    track_quorum,
 )
 from hasim.pacemaker.daemons.membership_log import log_peers
 from hasim.pacemaker.daemons.operation_history import get_node_id
@@ -40,9 +45,12 @@ _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 
 
 @on(events.ControllerAppeared)
+@requires("controld", nodes=list_event_dc)
 def on_controller_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerAppeared]) -> None:
     """Let a new controller join the DC; if there is none, it waits for one."""
     node = event.node
+    if stage.stacks[node].controller is None:
+        return
     dc = find_dc(stage, node)
     if dc:
         _integrate(stage, dc)
@@ -54,10 +62,18 @@ def on_controller_ready(stage: MutableCluster, event: ScheduledEvent[events.Cont
 
 
 @on(events.DcDeadtimeExpired)
+@requires("controld", "corosync")
 def on_deadtime_expired(stage: MutableCluster, event: ScheduledEvent[events.DcDeadtimeExpired]) -> None:
     """Start an election if a controller has waited for a DC for as long as `dc-deadtime`."""
     controller = stage.stacks[event.node].controller
     if controller and controller.timer == event.number and controller.state == "S_PENDING":
+        log(
+            stage,
+            event.node,
+            "do_log",
+            "Input I_DC_TIMEOUT received in state S_PENDING from crm_timer_popped",
+            "warning",
+        )
         hold_election(stage, event.node)
 
 
@@ -72,6 +88,7 @@ def hold_election(stage: MutableCluster, node: str, why: str = "") -> None:
 
 
 @on(events.ElectionCountDue)
+@requires("controld", "corosync", nodes=list_event_controllers)
 def count_votes(stage: MutableCluster, event: ScheduledEvent[events.ElectionCountDue]) -> None:
     """End an election: the controller that has been running longest wins, then the first name in alphabetical order."""
     candidates = list_controllers(stage, event.node)
@@ -120,6 +137,7 @@ def _integrate(stage: MutableCluster, dc: str) -> None:
 
 
 @on(events.JoinRoundEndDue)
+@requires("controld", "corosync", "based", nodes=list_event_controllers)
 def join(stage: MutableCluster, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
     """End a join round: all members get the newest CIB, and the DC writes their states."""
     dc = event.node
@@ -227,9 +245,11 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
             section = status_edits.put_state(section, node_id, values)
             if name in new:
                 history = get_controller(stage, name).history
+                if is_shutdown_lock_enabled(stage, dc):
+                    history = {**status_edits.find_locked_histories(section, node_id), **history}
                 section = status_edits.put_section(section, node_id, "lrm", status_edits.build_lrm(node_id, history))
         for state in others:
-            section = _mark_down(stage, section, state.id, state.get("uname") in unexpected)
+            section = _mark_down(stage, dc, section, state, state.get("uname") in unexpected)
         return section
 
     cibstore.update_status(stage, dc, edit)
@@ -244,12 +264,13 @@ def _build_presence_attributes(stage: MutableCluster, present: bool) -> dict[str
     return {**word, "crm-debug-origin": "do_state_transition"}
 
 
-def _mark_down(stage: MutableCluster, section: Element, node_id: str, unexpected: bool) -> Element:
-    expected = {"expected": "down"} if unexpected else {}
-    section = status_edits.put_state(
-        section, node_id, _build_presence_attributes(stage, False) | {"join": "down"} | expected
-    )
-    return status_edits.put_section(section, node_id, "transient_attributes", None)
+def _mark_down(stage: MutableCluster, dc: str, section: Element, state: Element, unexpected: bool) -> Element:
+    """Record that a node has no controller; it stays a member as long as its Corosync is one."""
+    values = _build_presence_attributes(stage, False) | {"join": "down"} | ({"expected": "down"} if unexpected else {})
+    if state.get("uname") in get_corosync(stage, dc).members and state.get("in_ccm"):
+        del values["in_ccm"]
+    section = status_edits.put_state(section, state.id, values)
+    return status_edits.put_section(section, state.id, "transient_attributes", None)
 
 
 def _write_attributes(stage: MutableCluster, dc: str, new: list[str], replaced: bool) -> None:
@@ -267,15 +288,18 @@ def _write_attributes(stage: MutableCluster, dc: str, new: list[str], replaced: 
 
 
 @on(events.MembershipChanged)
+@requires("controld")
 def on_membership_change(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Handle a new ring of Corosync in the controller of one node."""
     node = event.node
     controller = stage.stacks[node].controller
-    if controller is None or controller.state == "S_STARTING":
+    if controller is None or controller.state == "S_STARTING" or stage.stacks[node].corosync is None:
         return
     log_peers(stage, event)
     lost = (controller.lost | set(event.data.left)) - set(event.data.joined)
     set_controller(stage, node, lost=lost)
+    if not track_quorum(stage, node):
+        return
     if is_dc(stage, node):
         _handle_as_dc(stage, node, event)
     elif controller.dc and controller.dc in event.data.left:
@@ -358,6 +382,7 @@ def _record_lost_counts(stage: MutableCluster, state: Element) -> None:
 
 
 @on(events.ControllerExited)
+@requires("controld", "corosync", nodes=list_event_dc)
 def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
     """Handle the end of a controller process whose node is still a member; the other controllers notice immediately."""
     node, gone = event.node, event.data.controller

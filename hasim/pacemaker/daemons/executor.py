@@ -25,6 +25,7 @@ from hasim.pacemaker.agents import (
     find_installed_agent,
 )
 from hasim.pacemaker.agents.script import ScriptAgent
+from hasim.pacemaker.backlog import requires
 from hasim.pacemaker.daemon_state import (
     ExecutorState,
     InFlightOperation,
@@ -35,7 +36,7 @@ from hasim.pacemaker.daemon_state import (
 from hasim.pacemaker.unsupported import get_agent_path
 from hasim.pacemaker.world import MutableCluster
 
-COMPLETE, CANCELLED, TIMED_OUT, MISSING = 0, 1, 2, 7
+COMPLETE, CANCELLED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
 """Execution statuses, as they are in the history (op-status)."""
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status for an agent's file that is not executable."""
@@ -271,6 +272,7 @@ def on_agent_step(stage: MutableCluster, event: ScheduledEvent[events.AgentStepD
 
 
 @on(events.AgentExited)
+@requires("execd")
 def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.AgentExited]) -> None:
     """Handle the end of the agent."""
     flight = _get_in_flight(stage, event)
@@ -279,6 +281,7 @@ def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.AgentExite
 
 
 @on(events.OperationTimeout)
+@requires("execd")
 def on_timeout(stage: MutableCluster, event: ScheduledEvent[events.OperationTimeout]) -> None:
     """Kill an agent that has exceeded its operation's timeout."""
     flight = _get_in_flight(stage, event)
@@ -332,6 +335,7 @@ def _schedule_recurring(stage: MutableCluster, node: str, request: OperationRequ
 
 
 @on(events.MonitorDue)
+@requires("execd")
 def on_recurring_due(stage: MutableCluster, event: ScheduledEvent[events.MonitorDue]) -> None:
     """Run a recurring operation again, or later if another operation of its resource is in progress."""
     executor = get_executor(stage, event.node)

@@ -32,7 +32,7 @@ def log_initial_membership(stage: MutableCluster, node: str) -> None:
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
-    message = "Quorum acquired" if corosync.quorate else "Quorum lost"
+    message = "Quorum acquired" if corosync.quorate else "No quorum"
     severity = "notice" if corosync.quorate else "warning"
     _log_peer_state(stage, node, "controld", "pcmk__corosync_quorum_connect", message, severity)
     for name in corosync.members:

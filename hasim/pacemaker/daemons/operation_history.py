@@ -7,7 +7,9 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect, Element
 from hasim.linux.fast_replace import replace
+from hasim.pacemaker import events
 from hasim.pacemaker.agents import find_installed_agent
+from hasim.pacemaker.agents.ocf import NOT_RUNNING, OK
 from hasim.pacemaker.agents.script import ScriptAgent, read_metadata
 from hasim.pacemaker.agents.script_metadata import find_reloadable, list_entries
 from hasim.pacemaker.daemon_state import OperationRequest, set_controller
@@ -151,6 +153,24 @@ def store_result(stage: MutableCluster, node: str, result: OperationResult, host
     for name in list_entry_ids(stage.dialect, result):
         history = status_edits.put_operation(history, build_entry(stage, node, name, result, request.call, host))
     _store_history(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
+    if request.lock_time:
+        _update_lock(stage, node, host, result)
+
+
+def _update_lock(stage: MutableCluster, node: str, host: str, result: OperationResult) -> None:
+    """Record a shutdown lock in the CIB while the resource is known to be stopped, and end it otherwise.
+
+    Corresponds to `should_preserve_lock` in daemons/controld/controld_execd.c.
+    """
+    cib, node_id, request = stage.stacks[host].cib, get_node_id(stage, node), result.request
+    history = status_edits.find_histories(cib.status, node_id).get(request.resource) if cib is not None else None
+    if history is None:
+        return
+    is_stopped = (request.operation, result.rc) in (("stop", OK), ("monitor", NOT_RUNNING))
+    updated = history.with_attributes({status_edits.LOCK: request.lock_time if is_stopped else "0"})
+    update_status(stage, host, lambda section: status_edits.put_resource(section, node_id, request.resource, updated))
+    if not is_stopped:
+        stage.emit(events.StatusChanged(), host)
 
 
 def _create_history(request: OperationRequest) -> Element:
@@ -168,9 +188,7 @@ def get_history(stage: MutableCluster, node: str, host: str = "") -> Mapping[str
         return controller.history
     host = host or find_router_node(stage, node)
     cib = stage.stacks[host].cib if host else None
-    state = status_edits.find_node_state(cib.status, node) if cib is not None else None
-    resources = state.find("lrm", "lrm_resources") if state is not None else None
-    return {resource.id: resource for resource in resources.children} if resources is not None else {}
+    return status_edits.find_histories(cib.status, node) if cib is not None else {}
 
 
 def _store_history(
@@ -202,8 +220,19 @@ def _store_history(
 
 def drop_history(stage: MutableCluster, node: str, resource: str) -> None:
     """Delete a resource's whole history."""
-    if resource in get_history(stage, node):
-        _store_history(stage, node, resource, None)
+    _store_history(stage, node, resource, None)
+    host = find_router_node(stage, node)
+    if host and (controller := stage.stacks[host].controller) is not None:
+        rest = {key: values for key, values in controller.stop_parameters.items() if key != (node, resource)}
+        set_controller(stage, host, stop_parameters=rest)
+
+
+def drop_recorded_history(stage: MutableCluster, host: str, node: str, resource: str) -> None:
+    """Delete a resource's history and shutdown lock from the CIB of ``host``; ``node`` itself may be offline."""
+    cib = stage.stacks[host].cib
+    states = cib.status.all("node_state") if cib is not None else []
+    if node_id := next((state.id for state in states if state.get("uname") == node), ""):
+        update_status(stage, host, lambda section: status_edits.put_resource(section, node_id, resource, None))
 
 
 def drop_entries(stage: MutableCluster, node: str, resource: str, names: frozenset[str]) -> None:

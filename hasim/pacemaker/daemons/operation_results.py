@@ -8,10 +8,12 @@ from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import defer, is_frozen, requires
 from hasim.pacemaker.daemon_state import OperationRequest, get_controller
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
-from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, log
+from hasim.pacemaker.daemons.blocked_requests import wait_for_attrd
+from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, list_event_dc, log
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import describe_rc, is_failure
 from hasim.pacemaker.daemons.transition_engine import abort, confirm, schedule_recheck
@@ -24,6 +26,7 @@ COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmo
 
 
 @on(events.OperationResultRecorded)
+@requires("controld", "based", nodes=list_event_dc)
 def process_result(stage: MutableCluster, event: ScheduledEvent[events.OperationResultRecorded]) -> None:
     """Evaluate a result that has been written to the CIB."""
     node, outcome = event.node, event.data.result
@@ -31,6 +34,10 @@ def process_result(stage: MutableCluster, event: ScheduledEvent[events.Operation
     if not dc:
         return
     request = outcome.request
+    if is_frozen(stage, dc, "attrd") and is_failure(outcome) and _change(stage, dc, request):
+        wait_for_attrd(stage, dc)
+        defer(stage, process_result, event)
+        return
     action, transition, _, uuid = request.key.split(":", 3)
     controller = get_controller(stage, dc)
     run = controller.run

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 
 from hasim.cib import Dialect
@@ -11,12 +11,14 @@ from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignalled, Pro
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
-from hasim.linux.process import finish, spawn
+from hasim.linux.process import KILL, TERM, finish, kill, spawn
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
-from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.backlog import requires
+from hasim.pacemaker.daemon_log import LogMessage, log_pacemaker
 from hasim.pacemaker.daemon_state import AttrdState, ExecutorState, PacemakerdState, update_stack
 from hasim.pacemaker.daemons.cibstore import start_manager
+from hasim.pacemaker.daemons.exit_log import format_lost_connection, format_recovery_exit
 from hasim.pacemaker.records import KillRecord, PanicRecord, WatchdogRecord
 from hasim.pacemaker.world import MutableCluster
 
@@ -36,6 +38,13 @@ NOT_CONNECTED = 102
 NO_CLUSTER = 76
 """The exit status of a pacemakerd that does not find Corosync when it starts."""
 MAX_RESPAWN = 100
+FATAL = 100
+"""The exit status of a daemon that must not be restarted."""
+_EXIT_TEXTS = {
+    0: "OK",
+    1: "Error occurred",
+    NOT_CONNECTED: "Not connected",
+}
 
 
 def daemon_name(dialect: Dialect, role: str) -> str:
@@ -60,6 +69,27 @@ def log(
     """Write a log line of pacemakerd."""
     launcher = stage.stacks[node].launcher
     log_pacemaker(stage, node, "pacemakerd", launcher.pid if launcher else 0, function, text, severity)
+
+
+def log_child(stage: MutableCluster, node: str, role: str, messages: Iterable[LogMessage]) -> None:
+    """Write log lines of a child daemon, if it is running."""
+    name = daemon_name(stage.dialect, role)
+    for process in stage.machines[node].processes.find_by_name(name) if stage.logs else ():
+        for message in messages:
+            log_pacemaker(stage, node, name, process.pid, *message)
+
+
+def _log_lost_connection(stage: MutableCluster, node: str, client: str, server: str) -> None:
+    log_child(stage, node, client, format_lost_connection(client, server, get_child_pid(stage, node, client)))
+
+
+def fail_controller(stage: MutableCluster, node: str, server: str, origin: str) -> None:
+    """End the controller because it has lost the daemon ``server``; ``origin`` is the function that reports it."""
+    controller = stage.stacks[node].controller
+    if controller is not None:
+        _log_lost_connection(stage, node, "controld", server)
+        log_child(stage, node, "controld", format_recovery_exit(controller.state, origin))
+        finish(stage, node, controller.pid, 1)
 
 
 @on(ProcessStarted)
@@ -95,6 +125,7 @@ def _get_active_pacemakerd(
 
 
 @on(events.PacemakerdReady)
+@requires("pacemakerd")
 def on_ready(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdReady]) -> None:
     """Connect to Corosync and start the missing daemons; without Corosync, pacemakerd exits."""
     launcher = _get_active_pacemakerd(stage, event)
@@ -102,7 +133,7 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdReady
         return
     corosync = stage.stacks[event.node].corosync
     if corosync is None or not corosync.ring[1]:
-        log(stage, event.node, "Could not connect to Corosync CFG: CS_ERR_LIBRARY", "crit", "cluster_connect_cfg")
+        _log_no_corosync(stage, event.node)
         update_stack(stage, event.node, launcher=None)
         finish(stage, event.node, launcher.pid, NO_CLUSTER)
         return
@@ -187,25 +218,43 @@ def discard_daemon_state(stage: MutableCluster, node: str, role: str) -> None:
         stage.emit(events.ExecdExited(), node)
     elif role == "schedulerd":
         stage.emit(events.SchedulerdExited(), node)
+    elif role == "fenced" and stack.cib is not None:
+        _log_lost_connection(stage, node, "controld", "fenced")
     elif role == "attrd":
         update_stack(stage, node, attributes=None)
         stage.emit(events.AttrdExited(), node)
     elif role == "controld" and stack.controller:
         update_stack(stage, node, controller=None)
+        if not stack.controller.stopping:
+            text = "Could not notify client crmd: Bad file descriptor | rc=9"
+            log_child(stage, node, "execd", [LogMessage("send_client_notify", text, "warning")])
         stage.emit(events.ControllerExited(stack.controller), node)
 
 
 @on(events.BasedExited)
 def on_based_exit(stage: MutableCluster, event: ScheduledEvent[events.BasedExited]) -> None:
     """End the clients of the CIB manager when it is gone, as they lose their connection."""
-    for role in ("fenced", "attrd", "controld"):
-        _exit_child(stage, event.node, role)
+    node = event.node
+    for role in ("fenced", "attrd"):
+        _log_lost_connection(stage, node, role, "based")
+        _exit_child(stage, node, role)
+    if stage.stacks[node].corosync is not None:
+        fail_controller(stage, node, "based", "crmd_cib_connection_destroy")
+    else:
+        _log_lost_connection(stage, node, "controld", "based")
+        _log_lost_connection(stage, node, "controld", "corosync")
+        _exit_child(stage, node, "controld")
 
 
 @on(events.ExecdExited)
 def on_execd_exit(stage: MutableCluster, event: ScheduledEvent[events.ExecdExited]) -> None:
-    """End the controller when the executor is gone."""
-    _exit_child(stage, event.node, "controld", 1)
+    """End the controller when the executor is gone, unless it is not connected to it."""
+    controller = stage.stacks[event.node].controller
+    if controller is not None and "execd" in stage.stacks[event.node].frozen:
+        has_given_up = controller.waiting_for == "execd" and not controller.request_timer
+        if has_given_up or controller.state == "S_STARTING":
+            return
+    fail_controller(stage, event.node, "execd", "lrm_connection_destroy")
 
 
 @on(events.CorosyncExited)
@@ -220,16 +269,21 @@ def on_corosync_exit(stage: MutableCluster, event: ScheduledEvent[events.Corosyn
     update_stack(stage, event.node, launcher=replace(launcher, connected=False))
     text = "Lost connection to cluster layer (connection will be reattempted once per second)"
     log(stage, event.node, text, "warning", "cfg_connection_destroy")
-    _exit_child(stage, event.node, "based")
+    _log_lost_connection(stage, event.node, "based", "corosync")
     for role in ROLES:
         if role in NEED_CLUSTER:
             _exit_child(stage, event.node, role)
+    _log_no_corosync(stage, event.node)  # A real pacemakerd repeats this every second.
 
 
-def _exit_child(stage: MutableCluster, node: str, role: str, status: int = NOT_CONNECTED) -> None:
+def _log_no_corosync(stage: MutableCluster, node: str) -> None:
+    log(stage, node, "Could not connect to Corosync CFG: CS_ERR_LIBRARY | rc=2", "crit", "cluster_connect_cfg")
+
+
+def _exit_child(stage: MutableCluster, node: str, role: str) -> None:
     pid = get_child_pid(stage, node, role)
     if pid:
-        finish(stage, node, pid, status)
+        finish(stage, node, pid, NOT_CONNECTED)
     else:
         _exit_orphan(stage, node, role)
 
@@ -245,8 +299,16 @@ def _handle_child_exit(stage: MutableCluster, node: str, role: str, event: Sched
         return
     name = daemon_name(stage.dialect, role)
     if launcher.stopping:
+        if event.data.signal:
+            _log_death(stage, node, name, event)
         if role == "controld":
             stage.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), node)
+        return
+    if event.data.status == FATAL:
+        text = f"Shutting cluster down because {name}[{event.data.pid}] had fatal failure"
+        log(stage, node, text, "warning", "pcmk_child_exit")
+        update_stack(stage, node, launcher=replace(launcher, stopping=True, fatal=True))
+        stage.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), node)
         return
     _log_death(stage, node, name, event)
     if launcher.fail_fast:
@@ -268,9 +330,10 @@ def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEven
         names = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
         number = event.data.signal
         text = f"{name}[{pid}] terminated with signal {number} ({names.get(number, 'Unknown')})"
-        log(stage, node, text, "warning", "pcmk_child_exit")
+        log(stage, node, text, "warning" if number == KILL else "error", "pcmk_child_exit")
     else:
-        text = f"{name}[{pid}] exited with status {event.data.status}"
+        status = event.data.status or 0
+        text = f"{name}[{pid}] exited with status {status} ({_EXIT_TEXTS.get(status, 'Unknown exit status')})"
         log(stage, node, text, "error", "pcmk_child_exit")
 
 
@@ -287,6 +350,7 @@ def _panic(stage: MutableCluster, node: str, name: str) -> None:
 
 
 @on(events.FailFastResetDue)
+@requires("pacemakerd")
 def panic(stage: MutableCluster, event: ScheduledEvent[events.FailFastResetDue]) -> None:
     """Reset the machine."""
     if stage.machines[event.node].on:
@@ -303,6 +367,7 @@ def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.Watc
 
 
 @on(events.RespawnDue)
+@requires("pacemakerd")
 def respawn(stage: MutableCluster, event: ScheduledEvent[events.RespawnDue]) -> None:
     """Start a daemon again that has ended unexpectedly."""
     launcher = _get_active_pacemakerd(stage, event)
@@ -336,6 +401,7 @@ def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) ->
 
 
 @on(events.PacemakerdStopDue)
+@requires("pacemakerd", *ROLES)
 def stop(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdStopDue]) -> None:
     """Stop the remaining daemons in reverse order after the controller has gone, then end pacemakerd."""
     launcher = _get_active_pacemakerd(stage, event)
@@ -348,4 +414,7 @@ def stop(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdStopDue])
             log(stage, event.node, f"Stopping {name} | sent signal 15 to process {pid}", function="stop_child")
             finish(stage, event.node, pid, 0)
     log(stage, event.node, "Shutdown complete", function="pcmk_shutdown_worker")
-    finish(stage, event.node, launcher.pid, 0)
+    finish(stage, event.node, launcher.pid, FATAL if launcher.fatal else 0)
+    corosync = stage.stacks[event.node].corosync
+    if launcher.fatal and corosync is not None:
+        kill(stage, event.node, corosync.pid, TERM)

@@ -8,25 +8,52 @@ from typing import TYPE_CHECKING
 from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.time_formats import MONTHS, to_local_time
-from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.agents.ocf import NOT_INSTALLED
+from hasim.pacemaker.daemon_log import LogMessage, log_pacemaker
 from hasim.pacemaker.daemon_state import ActiveTransition, update_stack
 from hasim.pacemaker.daemons.controller import log
 from hasim.pacemaker.daemons.operation_history import describe_rc
 from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.pacemaker.daemons.unclean_log import format_fencing_reason, format_unclean_nodes
 from hasim.pacemaker.scheduler.decide import Decision
+from hasim.pacemaker.scheduler.diagnostics import (
+    NO_FENCE_DEVICE,
+    FailureDiagnostic,
+    FailureEffect,
+    FencingDiagnostic,
+    TieDiagnostic,
+)
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary_text import column_widths, summary_lines
 from hasim.pacemaker.scheduler.transition import Synapse
-from hasim.pacemaker.scheduler.working_set import FailedOperation, WorkingSet
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
 
 
-def log_decision(stage: MutableCluster, dc: str, decision: Decision, end: str) -> None:
-    """Write all log lines about a decision in the real order; ``end`` is the last one, with number and input file."""
+def choose_input_series(decision: Decision) -> str:
+    """Return the series in which the input of a decision is saved: ``pe-error``, ``pe-warn`` or ``pe-input``."""
+    cluster = decision.cluster
+    effects = (item.effect for item in cluster.diagnostics if isinstance(item, FailureDiagnostic))
+    if FailureEffect.UNRECOVERABLE in effects or any(_format_multiple_active(cluster)):
+        return "pe-error"
+    unclean = any(node.unclean and not node.is_guest for node in cluster.nodes)
+    return "pe-warn" if unclean else "pe-input"
+
+
+_SERIES = {
+    "pe-input": ("", "notice"),
+    "pe-warn": (" (with warnings)", "warning"),
+    "pe-error": (" (with errors)", "error"),
+}
+"""For each series of inputs, the remark in the last log line of a decision and its severity."""
+
+
+def log_decision(stage: MutableCluster, dc: str, decision: Decision, number: int, source: str) -> None:
+    """Write the log lines about transition ``number`` in the real order; ``source`` is the path of its input."""
     if not stage.logs:
         return
     cluster, launcher = decision.cluster, stage.stacks[dc].launcher
@@ -38,15 +65,34 @@ def log_decision(stage: MutableCluster, dc: str, decision: Decision, end: str) -
     elif not cluster.quorate:
         text = "Fencing and resource management disabled due to lack of quorum"
         _write(stage, dc, "cluster_status", text, "warning")
-    for failure in cluster.failures:
-        _write(stage, dc, "unpack_rsc_op_failure", _format_failure(stage, failure), "warning")
+    if cluster.options.fencing_enabled and not cluster.has_fence_device:
+        for text in NO_FENCE_DEVICE:
+            _write(stage, dc, "unpack_resources", text, "error")
+    for message in _format_diagnostics(stage, cluster):
+        _write(stage, dc, *message)
     for text in _format_thresholds(cluster):
         _write(stage, dc, "pcmk__threshold_reached", text, "warning")
+    for tie in dict.fromkeys(item for item in cluster.diagnostics if isinstance(item, TieDiagnostic)):
+        text = f"Chose {tie.node.name} for {tie.resource.id} from {tie.count} nodes with score INFINITY"
+        _write(stage, dc, "assign_best_node", text, "warning")
     for text in _format_multiple_active(cluster):
         _write(stage, dc, "pcmk__primitive_create_actions", text, "error")
+    for message in format_unclean_nodes(decision, stage.dialect):
+        _write(stage, dc, *message)
     for line in summary_lines(decision.summary, _update_column_widths(stage, dc, decision)):
         _write(stage, dc, "log_list_item", f"Actions: {line}")
-    _write(stage, dc, "pcmk__log_transition_summary", end)
+    remark, severity = _SERIES[choose_input_series(decision)]
+    text = f"Calculated transition {number}{remark}, saving inputs in {source}"
+    _write(stage, dc, "pcmk__log_transition_summary", text, severity)
+
+
+def _format_diagnostics(stage: MutableCluster, cluster: WorkingSet) -> Iterator[LogMessage]:
+    """Yield the messages about failed operations and the reasons for fencing."""
+    for item in cluster.diagnostics:
+        if isinstance(item, FencingDiagnostic):
+            yield from format_fencing_reason(item, stage.dialect)
+        elif isinstance(item, FailureDiagnostic):
+            yield _format_failure(stage, item)
 
 
 def _update_column_widths(stage: MutableCluster, dc: str, decision: Decision) -> tuple[int, int]:
@@ -62,6 +108,7 @@ def _update_column_widths(stage: MutableCluster, dc: str, decision: Decision) ->
 _OLD = {
     "unpack_rsc_op_failure": "unpack_rsc_op_failure",
     "pcmk__threshold_reached": "check_migration_threshold",
+    "assign_best_node": "native_choose_node",
     "log_list_item": "LogAction",
     "pcmk__log_transition_summary": "process_pe_message",
 }
@@ -75,18 +122,28 @@ def _write(stage: MutableCluster, dc: str, function: str, text: str, severity: s
     log_pacemaker(stage, dc, name, pid, function, text, severity)
 
 
-def _format_failure(stage: MutableCluster, failure: FailedOperation) -> str:
-    """Return the log line about a failed operation in the history."""
-    element = failure.element
-    attributes = element.attributes if element is not None else {}
-    moment = to_local_time(int(attributes.get("last-rc-change", "0")), stage.timezone)
+def _format_failure(stage: MutableCluster, failure: FailureDiagnostic) -> LogMessage:
+    """Return the message about one effect of a failed operation in the history."""
+    entry, resource, node = failure.operation, failure.resource, failure.node.name
+    moment = to_local_time(entry.last_rc_change, stage.timezone)
     when = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S %Y}"
-    rc, reason = attributes.get("rc-code", "1"), attributes.get("exit-reason", "")
-    outcome = describe_rc(int(rc)) + (f": {reason}" if reason else "")
-    operation, interval = attributes.get("operation", ""), attributes.get("interval", "0")
-    operation = "probe" if operation == "monitor" and interval == "0" else operation
-    what = f"{operation} of {failure.resource.name} on {failure.node.name}"
-    return f"Unexpected result ({outcome}) was recorded for {what} at {when} | rc={rc} id={attributes.get('id', '')}"
+    outcome = describe_rc(entry.rc) + (f": {entry.exit_reason}" if entry.exit_reason else "")
+    operation = "probe" if entry.operation == "monitor" and not entry.interval_ms else entry.operation
+    banned = (resource if resource.unique else resource.top).id
+    end = f"| rc={entry.rc} id={entry.id}"
+    match failure.effect:
+        case FailureEffect.RECORDED:
+            text = f"Unexpected result ({outcome}) was recorded for {operation} of {resource.name} on {node} at {when}"
+            return LogMessage("unpack_rsc_op_failure", f"{text} {end}", "warning")
+        case FailureEffect.BANNED_FROM_NODE:
+            text = f"Preventing {banned} from restarting on {node} because of hard failure ({outcome})"
+            return LogMessage("unpack_rsc_op", text + end, "notice" if entry.rc == NOT_INSTALLED else "error")
+        case FailureEffect.BANNED_EVERYWHERE:
+            text = f"Preventing {banned} from restarting anywhere because of fatal failure ({outcome})"
+            return LogMessage("unpack_rsc_op", f"{text} {end}", "error")
+        case FailureEffect.UNRECOVERABLE:
+            text = f"No further recovery can be attempted for {resource.id} because {operation} on {node} failed"
+            return LogMessage("remap_operation", f"{text} ({outcome}) at {when} {end}", "error")
 
 
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:

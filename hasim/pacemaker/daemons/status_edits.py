@@ -8,6 +8,9 @@ from types import MappingProxyType
 from hasim.cib import Element
 from hasim.linux.fast_replace import replace
 
+LOCK = "shutdown-lock"
+"""The attribute of an lrm_resource with the start of its shutdown lock in epoch seconds; 0 after the lock has ended."""
+
 
 def _replace_child(parent: Element, old: Element | None, new: Element | None) -> Element:
     """Replace the child ``old`` of ``parent`` by ``new``; None for ``new`` removes it, for ``old`` it adds ``new``."""
@@ -51,6 +54,19 @@ def build_lrm(node_id: str, resources: Mapping[str, Element]) -> Element:
     return Element("lrm", {"id": node_id}, (inner,))
 
 
+def find_histories(status: Element, node_id: str) -> dict[str, Element]:
+    """Return the lrm_resource elements of a node by resource."""
+    state = find_node_state(status, node_id)
+    resources = state.find("lrm", "lrm_resources") if state is not None else None
+    return {resource.id: resource for resource in resources.children} if resources is not None else {}
+
+
+def find_locked_histories(status: Element, node_id: str) -> dict[str, Element]:
+    """Return the histories of the resources that are locked to a node; they are kept when the node rejoins."""
+    histories = find_histories(status, node_id)
+    return {name: history for name, history in histories.items() if history.get(LOCK) not in (None, "0")}
+
+
 def put_resource(
     status: Element,
     node_id: str,
@@ -58,13 +74,18 @@ def put_resource(
     history: Element | None,
     values: Mapping[str, str | None] = MappingProxyType({}),
 ) -> Element:
-    """Replace a resource's history on a node, and set attributes of the node's state; None removes the history."""
+    """Replace a resource's history on a node, and set attributes of the node's state; None removes the history.
+
+    A shutdown lock is kept unless the new history has a value for it.
+    """
     state = find_node_state(status, node_id)
     if state is None:
         return status
     section = state.first("lrm") or build_lrm(node_id, {})
     inner = section.first("lrm_resources") or Element("lrm_resources")
     old = next((element for element in inner.children if element.id == resource), None)
+    if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
+        history = history.with_attributes({LOCK: old.get(LOCK)})
     changed = _replace_child(inner, old, history)
     if changed is inner:
         return status

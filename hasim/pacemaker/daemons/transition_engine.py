@@ -20,6 +20,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import has_deferred, requires
 from hasim.pacemaker.daemon_state import (
     ActiveTransition,
     create_active_transition,
@@ -28,8 +29,8 @@ from hasim.pacemaker.daemon_state import (
     update_stack,
 )
 from hasim.pacemaker.daemons.cibstore import get_cib
-from hasim.pacemaker.daemons.controller import get_cluster_option, is_dc, log, schedule_exit, set_state
-from hasim.pacemaker.daemons.scheduler_log import log_decision, log_terminated
+from hasim.pacemaker.daemons.controller import get_cluster_option, is_dc, log, must_self_fence, schedule_exit, set_state
+from hasim.pacemaker.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
 from hasim.pacemaker.records import BanRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.scheduler.decide import Decision, schedule
 from hasim.pacemaker.scheduler.history.failcount import fail_count
@@ -137,6 +138,7 @@ def _schedule_calculation(stage: MutableCluster, dc: str, delay: int) -> None:
 
 
 @on(events.SchedulerRunDue)
+@requires("controld", "corosync", "based", "schedulerd")
 def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDue]) -> None:
     """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
     dc = event.node
@@ -144,8 +146,7 @@ def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDu
     if controller is None or controller.due != event.number or not is_dc(stage, dc):
         return
     set_controller(stage, dc, due=0)
-    joining = any(pending.node == dc for pending in stage.list_pending(events.JoinRoundEndDue, events.ElectionCountDue))
-    if joining or stage.stacks[dc].cib is None:
+    if _is_joining(stage, dc) or stage.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
         set_controller(stage, dc, run=replace(controller.run, aborted=controller.run.aborted or "new calculation"))
@@ -153,19 +154,28 @@ def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDu
     _decide(stage, dc)
 
 
+def _is_joining(stage: MutableCluster, dc: str) -> bool:
+    """Return whether an election or a join round is in progress."""
+    types = events.JoinRoundEndDue, events.ElectionCountDue
+    return any(pending.node == dc for pending in stage.list_pending(*types)) or has_deferred(stage, dc, *types)
+
+
 def _decide(stage: MutableCluster, dc: str) -> None:
     set_state(stage, dc, "S_POLICY_ENGINE")
     cib = get_cib(stage, dc)
+    if must_self_fence(stage, dc):
+        cib = cib.with_root_attributes({"no-quorum-panic": "1"})
     decision = schedule_cached(cib, int(stage.now), get_timezone(stage.timezone))
     controller = get_controller(stage, dc)
     number = controller.transitions
-    saved = stage.stacks[dc].inputs
-    source = f"/var/lib/pacemaker/pengine/pe-input-{len(saved)}.bz2"
-    update_stack(stage, dc, inputs=(*saved, cib))
+    series, inputs = choose_input_series(decision), stage.stacks[dc].inputs
+    saved = inputs.get(series, ())
+    source = f"/var/lib/pacemaker/pengine/{series}-{len(saved)}.bz2"
+    update_stack(stage, dc, inputs={**inputs, series: (*saved, cib)})
     run = create_active_transition(number, decision.graph, source)
     set_controller(stage, dc, run=run, transitions=number + 1)
     summary = [_describe_row(row) for row in decision.summary.resources if row.runnable]
-    log_decision(stage, dc, decision, f"Calculated transition {number}, saving inputs in {source}")
+    log_decision(stage, dc, decision, number, source)
     if summary or decision.graph.synapses:
         text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
         stage.record(TransitionRecord(stage.time, dc, text, number=number, actions=summary, cib=cib))
@@ -202,6 +212,7 @@ def _describe_row(row: ResourceRow) -> str:
 
 
 @on(events.GraphExecutionDue)
+@requires("controld", "corosync", "based")
 def fire(stage: MutableCluster, event: ScheduledEvent[events.GraphExecutionDue]) -> None:
     """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
     dc = event.node
@@ -382,9 +393,7 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
     set_controller(stage, dc, run=None)
     if run.last and not run.aborted:
         schedule_exit(stage, dc)
-    elif run.aborted and not any(
-        pending.node == dc for pending in stage.list_pending(events.JoinRoundEndDue, events.ElectionCountDue)
-    ):
+    elif run.aborted and not _is_joining(stage, dc):
         set_state(stage, dc, "S_POLICY_ENGINE")
         _schedule_calculation(stage, dc, CONFIRM + _get_transition_delay(stage, dc))
     elif not run.aborted:

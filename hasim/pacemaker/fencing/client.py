@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
+from hasim.pacemaker.backlog import reject_hanging_command
 from hasim.pacemaker.fencing import devices
 from hasim.pacemaker.fencing.operation import confirm_manually, request
 from hasim.pacemaker.fencing.state import FenceOperation, FencerState, clear_history, find_operation
@@ -23,6 +24,7 @@ class FencerClient:
     error: Callable[[str, str], Exception]
 
     def _fencer(self) -> FencerState:
+        reject_hanging_command(self.stage, self.node, "fenced")
         fencer = self.stage.stacks[self.node].fencer
         if fencer is None:
             raise self.error("fenced", GONE)
@@ -61,6 +63,7 @@ class FencerClient:
     ) -> str:
         """Request a fencing action (reboot, off or on; times in ms) and return the operation's id."""
         self._fencer()
+        reject_hanging_command(self.stage, self.node, "corosync")
         options = {"timeout": timeout, "delay": delay, "tolerance": tolerance}
         return request(self.stage, self.node, target, action, client, **options).id
 

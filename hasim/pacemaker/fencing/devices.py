@@ -17,6 +17,7 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.backlog import is_frozen
 from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall
 from hasim.pacemaker.fencing.state import FenceAttempt, FenceOperation, list_fencers
 from hasim.pacemaker.fencing.stubs import find_fence_agent
@@ -261,7 +262,7 @@ def list_executioners(stage: MutableCluster, operation: FenceOperation) -> list[
     The node that received the request comes first; the target itself is used only if it is alone.
     """
     members = list_fencers(stage, operation.owner)
-    others = [name for name in members if name != operation.target]
+    others = [name for name in members if name != operation.target and not is_frozen(stage, name, "fenced")]
     names = others or members
     return sorted(names, key=lambda name: (name != operation.owner, members.index(name)))
 

@@ -14,6 +14,7 @@ from hasim.linux.power import power_reset
 from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import requires
 from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
@@ -35,9 +36,12 @@ DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
 
 
 @on(events.FenceActionDispatched)
+@requires("fenced")
 def fence(stage: MutableCluster, event: ScheduledEvent[events.FenceActionDispatched]) -> None:
     """Request the fencing that an action of the transition asks for from the DC's fencer."""
     dc, action, number = event.node, event.data.action, event.data.transition
+    if not is_dc(stage, dc):
+        return
     if stage.stacks[dc].fencer is None:
         confirm(stage, dc, number, action.id, failed=True)
         abort(stage, dc, "Stonith failed")

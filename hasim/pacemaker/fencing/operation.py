@@ -16,6 +16,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import requires
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.agents import NEVER, PAUSE, UNREACHABLE
@@ -122,6 +123,8 @@ def request(
     if same is not None:
         return same
     owner = _choose_owner(stage, node, target)
+    if owner == target and action != "on":
+        log(stage, node, "check_alternate_host", "Will handle own fencing because no peer can", "warning")
     number = _make_operation_id(stage, target, action, client)
     operation = FenceOperation(number, target, action, client, node, timeout, stage.time, owner, delay)
     text = f"Requesting peer fencing ({action}) targeting {target}"
@@ -178,6 +181,7 @@ def get_active_operation(stage: MutableCluster, event: ScheduledEvent[_FenceStep
 
 
 @on(events.FenceQueryCompleted)
+@requires("fenced", "corosync")
 def on_query_complete(stage: MutableCluster, event: ScheduledEvent[events.FenceQueryCompleted]) -> None:
     """Choose nodes and devices after all fencers have reported their devices."""
     operation = get_active_operation(stage, event)
@@ -220,6 +224,7 @@ def _start_attempt(stage: MutableCluster, operation: FenceOperation) -> None:
 
 
 @on(events.FenceAgentDue)
+@requires("fenced")
 def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]) -> None:
     """Run the fence agent, once the device is free: it handles as many actions at a time as its limit allows.
 

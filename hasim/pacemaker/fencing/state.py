@@ -8,6 +8,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING
 
 from hasim.linux.fast_replace import replace
+from hasim.pacemaker.daemon_state import list_peers
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
@@ -91,9 +92,7 @@ class FencerState:
 
 def list_fencers(stage: MutableCluster, node: str) -> list[str]:
     """Return the nodes of the partition that have a running fencer, this node included."""
-    corosync = stage.stacks[node].corosync
-    members = corosync.members if corosync else ()
-    return [name for name in members if stage.stacks[name].fencer is not None]
+    return [name for name in list_peers(stage, node) if stage.stacks[name].fencer is not None]
 
 
 def store_operation(stage: MutableCluster, node: str, operation: FenceOperation) -> None:

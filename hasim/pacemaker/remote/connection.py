@@ -14,7 +14,12 @@ from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import daemon_state, events
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
-from hasim.pacemaker.daemons.controller import find_dc, list_controllers, log
+from hasim.pacemaker.daemons.controller import (
+    find_dc,
+    is_shutdown_lock_enabled,
+    list_controllers,
+    log,
+)
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import get_history, store_result
 from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on, schedule_recheck
@@ -119,7 +124,11 @@ def mark_node_up(stage: MutableCluster, host: str, node: str) -> None:
 
     def edit(section: Element) -> Element:
         known = section if status_edits.find_node_state(section, node) is not None else section.with_child(first)
-        return status_edits.put_state(_emptied(known, node), node, present)
+        locked = status_edits.find_locked_histories(known, node) if is_shutdown_lock_enabled(stage, host) else {}
+        cleared = _emptied(known, node)
+        if locked:
+            cleared = status_edits.put_section(cleared, node, "lrm", status_edits.build_lrm(node, locked))
+        return status_edits.put_state(cleared, node, present)
 
     update_status(stage, host, edit)
     stage.record(JoinRecord(stage.time, node, f"{host} is connected to {node}", dc=find_dc(stage, host)))

@@ -18,6 +18,7 @@ from hasim.linux.power import power_off, power_reset
 from hasim.linux.process import finish, spawn
 from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker import events
+from hasim.pacemaker.backlog import is_frozen
 from hasim.pacemaker.cluster_status import ClusterStatus, read_cib_status
 from hasim.pacemaker.daemons.controller import get_cluster_option
 from hasim.pacemaker.records import PanicRecord, WatchdogRecord
@@ -76,6 +77,8 @@ def check_corosync(stage: MutableCluster, node: str, sbd: SbdDaemon) -> HealthSt
     corosync = stage.stacks[node].corosync
     if corosync is None or not corosync.ring[1]:
         return HealthStatus.BAD
+    if is_frozen(stage, node, "corosync"):  # the watcher hangs in its query
+        return HealthStatus.SILENT
     if corosync.conf.two_node and sbd.together and len(list_protected_nodes(stage, node)) == 1:
         return HealthStatus.BAD
     device = corosync.conf.device
@@ -214,7 +217,7 @@ def _find_reset_reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: 
     corosync = stage.stacks[node].corosync
     if sbd.settings.devices:
         return "disks"
-    if corosync is None:
+    if corosync is None or is_frozen(stage, node, "corosync"):
         return "corosync"
     if not corosync.quorate:
         return "quorum"

@@ -164,8 +164,11 @@ def _history_key(action: Action) -> str:
 
 
 def _shutdown_lock(action: Action) -> str:
-    resource = action.resource
+    """Return the lock time for an action on the node that holds the lock (`pcmk__action_locks_rsc_to_node`)."""
+    resource, node = action.resource, action.node
     if resource is None or not resource.lock_time or action.flags & PSEUDO or action.task == "lrm_delete":
+        return ""
+    if node is None or node is not resource.lock_node or (node.shutting_down and action.task != "stop"):
         return ""
     return str(resource.lock_time)
 

@@ -32,6 +32,7 @@ class ReasonKind(Enum):
     REQUESTED = "fencing was requested"
     LEFT = "peer is no longer part of the cluster"
     NO_PROCESS = "peer process is no longer available"
+    UNEXPECTEDLY_DOWN = "peer is unexpectedly down"
     UNKNOWN_STATE = "peer was in an unknown state"
     PENDING = "peer pending timed out on joining the process group"
     UNCLEAN = "node is unclean"

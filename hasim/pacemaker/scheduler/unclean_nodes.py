@@ -5,6 +5,7 @@ Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
 
 from __future__ import annotations
 
+from hasim.pacemaker.scheduler.diagnostics import FencingDiagnostic
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -19,7 +20,7 @@ def request_fencing(
     Returns the request, which is also added to `WorkingSet.early`, or None if no fencing action is needed
     (see `mark_unclean`).
     """
-    if not mark_unclean(node):
+    if not mark_unclean(cluster, node, reason):
         return None
     request = RequestedAction(
         RequestedActionKind.FENCE, node=node, reason=reason, priority_delay=priority_delay and not node.is_remote
@@ -28,12 +29,14 @@ def request_fencing(
     return request
 
 
-def mark_unclean(node: Node) -> bool:
+def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
     """Mark `node` as unclean; return whether a fencing action is needed for it.
 
     None is needed for a cluster node that is unclean already, nor for a guest node: that is fenced by recovering its
     launcher, which is marked as failed instead. If the launcher is not configured any more, the connection is marked.
     """
+    if _is_newly_unclean(node):
+        cluster.diagnostics.append(FencingDiagnostic(node, reason, can_fence(cluster, node)))
     connection = node.connection
     if node.is_guest:
         launcher = node.launcher
@@ -52,6 +55,15 @@ def mark_unclean(node: Node) -> bool:
         return False
     node.unclean = True
     return True
+
+
+def _is_newly_unclean(node: Node) -> bool:
+    """Return whether a reason to fence `node` is its first; Pacemaker logs only that one."""
+    if node.is_guest:
+        return node.launcher is not None and not node.launcher.failed
+    if node.is_remote:
+        return not node.needs_reset and not (node.connection is not None and node.connection.was_launched)
+    return not node.unclean
 
 
 def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:

@@ -16,6 +16,7 @@ from hasim.cib.score import INFINITY
 from hasim.cib.status import HistoryEntry
 from hasim.cib.value_parsing import natural_key
 from hasim.pacemaker.scheduler.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
+from hasim.pacemaker.scheduler.diagnostics import Diagnostic
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
@@ -160,6 +161,8 @@ class WorkingSet:
     histories: list[ResourceHistory] = field(default_factory=list)
     """In the order in which they were read."""
     failures: list[FailedOperation] = field(default_factory=list)
+    diagnostics: list[Diagnostic] = field(default_factory=list)
+    """Findings for the log, in the order of their discovery."""
     early: list[RequestedAction] = field(default_factory=list)
     containers_to_stop: list[Primitive] = field(default_factory=list)
     """Containers whose connection failed; they are stopped on their current node once all histories have been read."""

@@ -6,6 +6,7 @@ from hasim.cib import Unsupported
 from hasim.linux.process import TERM, kill
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
+from hasim.pacemaker.backlog import reject_hanging_command
 from hasim.pacemaker.corosync.conf import PATH, ConfError, ConfSection, NodeEntry, is_loopback, parse
 from hasim.pacemaker.corosync.totem import can_communicate, count_links, is_link_up
 from hasim.pacemaker.daemon_state import CorosyncState
@@ -26,6 +27,7 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     if not arguments or "-h" in arguments:
         context.out(USAGE)
         return 0 if "-h" in arguments else 1
+    reject_hanging_command(context.stage, context.node, "corosync")
     corosync = context.stage.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Could not initialize corosync configuration API error 2")

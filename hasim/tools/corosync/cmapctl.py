@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
+from hasim.pacemaker.backlog import reject_hanging_command
 from hasim.pacemaker.corosync.conf import ConfSection
 from hasim.pacemaker.daemon_state import CorosyncState
 from hasim.tools.live_access import NodeContext, require_node_context
@@ -30,6 +31,7 @@ def corosync_cmapctl(context: ProgramContext, arguments: list[str]) -> int:
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
+    reject_hanging_command(context.stage, context.node, "corosync")
     corosync = context.stage.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")

@@ -7,6 +7,7 @@ from getopt import GetoptError, getopt
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
+from hasim.pacemaker.backlog import reject_hanging_command
 from hasim.pacemaker.corosync.totem import set_expected_votes
 from hasim.pacemaker.corosync.votequorum import can_set_expected_votes, count_votes, list_flags
 from hasim.pacemaker.daemon_state import CorosyncState
@@ -46,6 +47,7 @@ def corosync_quorumtool(context: ProgramContext, arguments: list[str]) -> int:
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
+    reject_hanging_command(context.stage, context.node, "corosync")
     corosync = context.stage.stacks[context.node].corosync
     try:
         given, _ = getopt(arguments, "amspliHfhVv:e:n:o:")

@@ -9,6 +9,7 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.scheduler.model import FailedOperation, Node, Primitive, Resource
 from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.crm_resource.query import print_shutdown_lock
 from hasim.tools.hash_order import sort_in_hash_order
 
 _STEP = 0.05
@@ -99,6 +100,7 @@ def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> i
     for part in parts:
         for place in [node] if node is not None else _select_nodes(part, run):
             _clean_one(run, part, place, just_failures, replies)
+    print_shutdown_lock(run, run.require_resource())
     return replies.wait()
 
 

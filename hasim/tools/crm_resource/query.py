@@ -207,7 +207,16 @@ def _print_reasons(run: Invocation, resource: Resource) -> Element:
     if not (resource.managed or resource.blocked or resource.maintenance or resource.removed):
         run.out(f"Configuration prevents cluster from stopping or starting unmanaged '{name}'")
         facts["unmanaged"] = "true"
+    print_shutdown_lock(run, resource)
+    if resource.lock_node is not None:
+        facts["locked-to"] = resource.lock_node.name
     return Element("check", facts)
+
+
+def print_shutdown_lock(run: Invocation, resource: Resource) -> None:
+    """Print the node to which a shutdown lock holds a resource, if there is one."""
+    if resource.lock_node is not None:
+        run.out(f"'{resource.top.configured_id}' is locked to node {resource.lock_node.name} due to shutdown")
 
 
 _STANDARDS = ("ocf", "lsb", "service", "systemd", "stonith")

@@ -11,16 +11,12 @@ from collections.abc import Callable, Iterator
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.cib.schema.integrity import find_schema_violations
+from hasim.pacemaker.scheduler.diagnostics import NO_FENCE_DEVICE
 from hasim.tools.low_level.schema_errors import format_schema_errors
 from hasim.tools.low_level.verify_meta_attributes import ROLES, check_meta_attributes, check_number, is_duration
 
 _TRUE = ("true", "on", "yes", "y", "1")
 _FALSE = ("false", "off", "no", "n", "0")
-_NO_FENCING = (
-    "Resource start-up disabled since no STONITH resources have been defined",
-    "Either configure some or disable STONITH with the stonith-enabled option",
-    "NOTE: Clusters with shared data need STONITH to ensure data integrity",
-)
 _NUMBER = re.compile(r"[+-]?\d+")
 _SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
 
@@ -119,7 +115,7 @@ def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
         yield "cluster_status", "warning", "Fencing and resource management disabled due to lack of quorum"
     yield from check_meta_attributes(cib, fencing)
     if fencing and not _can_fence(cib, options):
-        for text in _NO_FENCING:
+        for text in NO_FENCE_DEVICE:
             yield "unpack_resources", "error", text
     yield from _check_constraints(cib, fencing)
 

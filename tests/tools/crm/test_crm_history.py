@@ -116,8 +116,9 @@ def report(dialect: str, folder: Path) -> None:
             log = re.sub(r"(?m)^May (\d\d) (\S+)", r"2026-05-\1T\2+0000", log)
             (folder / node / "journal.log").write_text(log, encoding="utf-8")
         (folder / node / "cib.xml").write_text(cluster.run(node, "cibadmin -Q").stdout, encoding="utf-8")
-        for number, cib in enumerate(cluster.world.stacks[node].inputs):
-            (folder / node / "pengine" / f"pe-input-{number}.bz2").write_bytes(bz2.compress(cib.text().encode()))
+        for series, inputs in cluster.world.stacks[node].inputs.items():
+            for number, cib in enumerate(inputs):
+                (folder / node / "pengine" / f"{series}-{number}.bz2").write_bytes(bz2.compress(cib.text().encode()))
 
 
 def level(text: str, folder: Path) -> str:

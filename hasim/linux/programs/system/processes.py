@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from hasim.linux.process import SIGNALS, TERM, Process
+from hasim.linux.events import FreezeRequested
+from hasim.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.linux.process import kill as send
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
@@ -203,8 +204,10 @@ def _extract_signal(arguments: Sequence[str]) -> tuple[list[str], int | None]:
         word = words.pop(0)
         if word in ("-s", "-n", "--signal") and words:
             signum = parse_signal(words.pop(0))
-        elif re.fullmatch(r"-(\d+|(SIG)?[A-Z][A-Z0-9]+)", word):
+        elif re.fullmatch(r"-(\d+|(SIG)?[A-Z][A-Z0-9]+)", word) or (word[:1] == "-" and parse_signal(word[1:])):
             signum = parse_signal(word[1:])
+        elif word.startswith("--signal="):
+            signum = parse_signal(word.partition("=")[2])
         else:
             rest.append(word)
             continue
@@ -229,6 +232,7 @@ def pkill(context: MachineContext, arguments: list[str]) -> int:
     if signal is None:
         raise CommandUsageError("pkill: unknown signal", 2)
     matches = _find_matching(context, "pkill", parsed)
+    _check_freeze(context, matches, signal)
     for process in matches:
         _deliver(context, process.pid, signal)
         if "e" in parsed:
@@ -241,14 +245,16 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
     """killall [-SIGNAL] [-q] NAME..."""
     rest, signal = _extract_signal(arguments)
     parsed = getopt("killall", rest, "qvw", idle="e")
+    if signal is None:
+        raise CommandUsageError("killall: unknown signal; killall -l lists signals.", 1)
+    _check_freeze(context, (process for process in _list_processes(context) if process.name in parsed.operands), signal)
     status = 0
     for name in parsed.operands:
         matches = [process for process in _list_processes(context) if process.name == name]
         for process in matches:
-            number = TERM if signal is None else signal
-            _deliver(context, process.pid, number)
+            _deliver(context, process.pid, signal)
             if "v" in parsed:
-                context.err(f"Killed {name}({process.pid}) with signal {number}\n")
+                context.err(f"Killed {name}({process.pid}) with signal {signal}\n")
         if "w" in parsed:
             pids = [process.pid for process in matches]
             context.wait_until(lambda pids=pids: not any(map(context.machine.find_process, pids)), _PATIENCE)  # type: ignore[misc]
@@ -257,6 +263,13 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
             if "q" not in parsed:
                 context.err(f"{name}: no process found\n")
     return status
+
+
+def _check_freeze(context: MachineContext, targets: Iterable[Process], signal: int) -> None:
+    """Raise Unsupported if the signal would freeze a process for which that is not simulated."""
+    if signal == STOP:
+        names = tuple(dict.fromkeys(process.name for process in targets if process.pid != 1))
+        context.stage.emit(FreezeRequested(names), context.node)
 
 
 def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
@@ -287,6 +300,8 @@ def kill(context: MachineContext, arguments: list[str]) -> int:
     pids = [argument for argument in rest if argument != "--"]
     if not pids:
         raise CommandUsageError(_KILL_USAGE, 2)
+    numbers = {text.lstrip("-0") for text in pids}
+    _check_freeze(context, (process for process in _list_processes(context) if str(process.pid) in numbers), signal)
     status = 0
     for text in pids:
         if not re.fullmatch(r"-?\d+", text):

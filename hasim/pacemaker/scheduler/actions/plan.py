@@ -189,7 +189,7 @@ class ActionPlan:
 
     def mark_for_fencing(self, node: Node, reason: Reason) -> None:
         """Mark a node as unclean and plan its fencing, unless that has been done already."""
-        if mark_unclean(node):
+        if mark_unclean(self.cluster, node, reason):
             self.fence_action(node, optional=True, reason=reason)
 
     def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:

@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
 from hasim.pacemaker.scheduler.configured_operations import on_fail, role_after_failure
+from hasim.pacemaker.scheduler.diagnostics import FailureDiagnostic, FailureEffect
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.history.migrations import after_failed_migration, after_migrate_to
 from hasim.pacemaker.scheduler.history.parameter_changes import definition_changed
@@ -228,6 +229,11 @@ def _block_if_unrecoverable(reading: HistoryState, operation: HistoryEntry) -> N
     if operation.operation == "stop" and not can_fence(reading.cluster, reading.node):
         reading.resource.managed = False
         reading.resource.blocked = True
+        _report(reading, operation, FailureEffect.UNRECOVERABLE)
+
+
+def _report(reading: HistoryState, operation: HistoryEntry, effect: FailureEffect) -> None:
+    reading.cluster.diagnostics.append(FailureDiagnostic(effect, reading.resource, reading.node, operation))
 
 
 def _set_active(resource: Primitive) -> None:
@@ -325,8 +331,10 @@ def _handle_failure(reading: HistoryState, result: RecordedResult) -> None:
     _fail(reading, result, response)
     if result.status == ExecutionStatus.HARD:
         ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("hard-error"))
+        _report(reading, operation, FailureEffect.BANNED_FROM_NODE)
     elif result.status == ExecutionStatus.FATAL:
         ban_everywhere(top, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("fatal-error"))
+        _report(reading, operation, FailureEffect.BANNED_EVERYWHERE)
 
 
 def _through(reading: HistoryState, victim: Resource) -> str:
@@ -337,6 +345,7 @@ def _fail(reading: HistoryState, result: RecordedResult, response: OnFail) -> No
     resource, operation = reading.resource, result.operation
     reading.last_failure = operation
     if result.rc != ExitStatus.NOT_INSTALLED or reading.cluster.options.symmetric:  # expected in an opt-in cluster
+        _report(reading, operation, FailureEffect.RECORDED)
         record_failure(reading, operation, response)
     reading.worst = max(reading.worst, response)
     match operation.operation:

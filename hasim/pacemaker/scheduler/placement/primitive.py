@@ -8,6 +8,7 @@ from __future__ import annotations
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.ban_scores import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Colocation
+from hasim.pacemaker.scheduler.diagnostics import TieDiagnostic
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, record_ignored
 from hasim.pacemaker.scheduler.placement.colocated_scores import add_dependent_scores
@@ -122,6 +123,10 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
     parent = resource.parent
     if not (isinstance(parent, Clone) and parent.unique) and best.score > 0 and best.node.available:
         best = _keep_current(best, nodes, current)
+        if best.score >= INFINITY and current is not None and current.available:
+            count = sum(entry.score == best.score and entry.node.available for entry in nodes)
+            if count > 1:
+                resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))
     if resource.cluster.explain and best.node is not current:
         resource.equals = find_tied_nodes(resource.cluster, best, nodes, current)
     return best

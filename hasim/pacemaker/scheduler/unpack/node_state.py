@@ -11,7 +11,7 @@ from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
-from hasim.pacemaker.scheduler.unclean_nodes import request_fencing
+from hasim.pacemaker.scheduler.unclean_nodes import mark_unclean, request_fencing
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 
@@ -62,7 +62,7 @@ class _Membership:
         if self.member > 0 and self.peer > 0 and self.join == "member":
             node.online = True
         elif self.member > 0 and self.peer <= 0 and self.expected == "member" and not node.shutting_down:
-            node.unclean = True
+            mark_unclean(self.cluster, node, Reason(ReasonKind.UNEXPECTEDLY_DOWN))
 
     def _with_fencing(self) -> None:
         node = self.node

@@ -72,8 +72,10 @@ class LogLine:
 class LoggedTransition:
     """A transition as the logs describe it; `start` and `end` are epoch seconds, `end` is None if it has not ended."""
 
+    series: str
+    """The series of the scheduler's input file: ``pe-input``, ``pe-warn`` or ``pe-error``."""
     number: int
-    """The number of the scheduler's input file; each node counts its own."""
+    """The number of that file; each node counts its own in each series."""
     dc: str
     start: float
     end: float | None = None
@@ -84,7 +86,7 @@ class LoggedTransition:
     @property
     def name(self) -> str:
         """The name of the scheduler's input file without folder and extension."""
-        return f"pe-input-{self.number}"
+        return f"{self.series}-{self.number}"
 
 
 @dataclass(frozen=True)
@@ -147,7 +149,7 @@ class EventIndex:
 
 def find_events(
     lines: Mapping[str, Sequence[LogLine]],
-    inputs: Mapping[str, Sequence[Cib]],
+    inputs: Mapping[str, Mapping[str, Sequence[Cib]]],
     cib: Cib,
     dialect: Dialect,
     detail: int,
@@ -157,16 +159,16 @@ def find_events(
 
 
 class _LogScanner:
-    def __init__(self, events: EventIndex, inputs: Mapping[str, Sequence[Cib]]) -> None:
+    def __init__(self, events: EventIndex, inputs: Mapping[str, Mapping[str, Sequence[Cib]]]) -> None:
         self.events = events
         self.inputs = inputs
         names = {"resource": events.primitives, "node": events.nodes, "quorum": [], "events": []}
         self.patterns = {kind: events.compile_patterns(kind, names[kind]) for kind in names}
         words = _DAEMONS[events.dialect]
-        self.start = re.compile(rf"{words['scheduler']}.*[Tt]ransition [0-9]+.*/pe-[^-]+-([0-9]+)[.]bz2")
-        source = "Source=.*/pe-[^-]+-([0-9]+)[.]bz2.:.*(?:Stopped|Complete|Terminated)"
+        self.start = re.compile(rf"{words['scheduler']}.*[Tt]ransition [0-9]+.*/(pe-[^-]+)-([0-9]+)[.]bz2")
+        source = "Source=.*/(pe-[^-]+)-([0-9]+)[.]bz2.:.*(?:Stopped|Complete|Terminated)"
         self.end = re.compile(f"{words['controller']}.*Transition [0-9]+.*{source}")
-        self.transitions: dict[tuple[str, int], LoggedTransition] = {}
+        self.transitions: dict[tuple[str, str, int], LoggedTransition] = {}
         self.found: dict[str, list[LogLine]] = {}
 
     def run(self) -> EventIndex:
@@ -188,7 +190,7 @@ class _LogScanner:
         return None in epochs or epochs[0] == epochs[1]
 
     def _read_epoch(self, transition: LoggedTransition) -> tuple[str, str] | None:
-        known = self.inputs.get(transition.dc, ())
+        known = self.inputs.get(transition.dc, {}).get(transition.series, ())
         if transition.number >= len(known):
             return None
         root = known[transition.number].root
@@ -199,12 +201,12 @@ class _LogScanner:
         for line in lines:
             begun = self.start.search(line.text)
             if begun:
-                key = line.node, int(begun[1])
-                current = self.transitions.setdefault(key, LoggedTransition(key[1], line.node, line.time))
+                key = line.node, begun[1], int(begun[2])
+                current = self.transitions.setdefault(key, LoggedTransition(key[1], key[2], line.node, line.time))
                 continue
             ended = self.end.search(line.text) if current is not None else None
             if ended:
-                finished = self.transitions.get((line.node, int(ended[1])))
+                finished = self.transitions.get((line.node, ended[1], int(ended[2])))
                 if finished is not None:
                     finished.end, finished.counts = line.time, dict(_parse_counts(line.text))
             for tag in self._classify(line):

@@ -125,7 +125,7 @@ def find_period_end(events: EventIndex) -> float | None:
 def read_scheduler_input(shell: CrmShell, transition: LoggedTransition) -> Cib:
     """Return the CIB that was the scheduler's input for a transition."""
     context, _ = get_report(shell)
-    return context.stage.stacks[transition.dc].inputs[transition.number]
+    return context.stage.stacks[transition.dc].inputs[transition.series][transition.number]
 
 
 def format_datetime(shell: CrmShell, time: float | None) -> str:

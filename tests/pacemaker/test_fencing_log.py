@@ -1,0 +1,70 @@
+"""The scheduler's log about fencing, and self-fencing after a loss of quorum, in each dialect."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim.session import Session
+
+SWITCH = (
+    'primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc pcmk_host_map="node1:1;node2:2;node3:3"\n'
+    "primitive app ocf:pacemaker:Dummy op monitor interval=10s\n"
+    "location prefer app 50: node3\n"
+)
+
+
+def create_cluster(dialect: str = "2.1", policy: str = "stop") -> Session:
+    session = Session("two-servers", dialect=dialect, nodes=["node1", "node2", "node3"], configure=SWITCH)
+    session.run("node1", f"crm_attribute -n stonith-action -v off; crm_attribute -n no-quorum-policy -v {policy}")
+    session.settle()
+    return session
+
+
+@pytest.mark.parametrize(
+    ("dialect", "reason", "decision"),
+    [
+        ("1.1", "termination was requested", "Scheduling Node node3 for STONITH"),
+        ("2.1", "termination was requested", "Scheduling node node3 for fencing"),
+        ("3.0", "fencing was requested", "Scheduling node node3 for fencing"),
+    ],
+)
+def test_reason_precedes_the_decision_and_the_input_is_saved_as_a_warning(
+    dialect: str, reason: str, decision: str
+) -> None:
+    session = create_cluster(dialect)
+    session.run("node1", "attrd_updater -N node3 -n terminate -U true")
+    session.settle()
+    log = session.run("node1", "journalctl").stdout
+    assert log.index(f"Cluster node node3 will be fenced: {reason}") < log.index(decision) < log.index("pe-warn-0.bz2")
+
+
+def test_node_is_reported_as_unclean_if_it_cannot_be_fenced_without_quorum() -> None:
+    session = create_cluster()
+    session.fault("power-off", node="node2")
+    session.fault("power-off", node="node3")
+    session.settle()
+    log = session.run("node1", "journalctl").stdout
+    assert "Cluster node node3 is unclean: peer is no longer part of the cluster" in log
+    assert "Unclean nodes will not be fenced until quorum is attained" in log
+    assert "Scheduling node" not in log
+
+
+@pytest.mark.parametrize(
+    ("dialect", "policy", "stays_on"),
+    [("1.1", "suicide", False), ("3.0", "fence", False), ("3.0", "suicide", False), ("2.1", "fence", True)],
+)
+def test_last_node_fences_itself_if_its_release_knows_the_policy(dialect: str, policy: str, stays_on: bool) -> None:
+    session = create_cluster(dialect, policy)
+    session.fault("power-off", node="node2")
+    session.fault("power-off", node="node3")
+    session.settle()
+    assert session.world.machines["node1"].on == stays_on
+
+
+def test_node_that_has_never_had_quorum_does_not_fence_itself() -> None:
+    session = create_cluster(policy="suicide")
+    for node in session.nodes:
+        session.fault("power-off", node=node)
+    session.power("node1", on=True)
+    assert session.world.machines["node1"].on
+    assert not session.view("node1").quorate

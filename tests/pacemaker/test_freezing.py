@@ -1,0 +1,145 @@
+"""SIGSTOP and SIGCONT beyond the recorded sessions: other spellings, other dialects, and what is rejected."""
+
+from __future__ import annotations
+
+import pickle
+
+import pytest
+
+from hasim.session import Session
+
+FREEZE = "kill -STOP $(pidof {})".format
+
+
+def list_frozen(session: Session, node: str = "node1") -> list[str]:
+    return [process.name for process in session.world.machines[node].processes.by_pid.values() if process.stopped]
+
+
+@pytest.mark.parametrize(
+    ("dialect", "command"),
+    [
+        ("2.1", "kill -19 $(pidof corosync)"),
+        ("2.1", "kill -s stop $(pidof corosync)"),
+        ("2.1", "pkill --signal=SIGSTOP corosync"),
+        ("1.1", "killall -STOP corosync"),
+        ("3.0", "kill -sigstop $(pidof corosync)"),
+    ],
+)
+def test_service_runs_twice_until_corosync_continues(dialect: str, command: str) -> None:
+    session = Session("tutorial", dialect=dialect)
+    assert session.run("node1", command).exit == 0
+    assert session.settle()
+    assert session.running()["vip"] == ["node1", "node2"]
+    assert (session.view("node1").nodes["node2"], session.view("node2").nodes["node1"]) == ("online", "offline")
+    session.run("node1", "pkill -CONT corosync")
+    session.settle()
+    assert len(session.running()["vip"]) == 1
+    assert session.view("node1").dc == session.view("node2").dc
+
+
+@pytest.mark.parametrize(
+    ("dialect", "before", "command"),
+    [
+        ("2.1", "true", FREEZE("corosync chronyd")),
+        ("2.1", "true", "pkill -STOP pacemaker"),
+        ("2.1", "true", "killall -19 httpd sshd"),
+        ("2.1", FREEZE("pacemakerd"), FREEZE("pacemaker-execd")),
+        ("1.1", "true", FREEZE("lrmd")),
+    ],
+)
+def test_unsupported_freeze_is_rejected_before_any_signal(dialect: str, before: str, command: str) -> None:
+    session = Session("tutorial", dialect=dialect)
+    session.run("node1", before)
+    frozen = list_frozen(session)
+    result = session.run("node1", command)
+    assert (result.exit, list_frozen(session)) == (3, frozen)
+    assert result.stderr.startswith("hasim does not model freezing ")
+
+
+@pytest.mark.parametrize(
+    ("daemon", "command"),
+    [
+        ("corosync", "corosync-quorumtool"),
+        ("corosync", "corosync-cfgtool -s"),
+        ("corosync", "corosync-cmapctl"),
+        ("corosync", "crm node standby"),
+        ("pacemakerd", "crm_mon -1"),
+        ("pacemaker-based", "cibadmin -Q"),
+        ("pacemaker-based", "pcs status"),
+        ("pacemaker-attrd", "attrd_updater -n a -Q"),
+        ("pacemaker-controld", "crmadmin -S node1"),
+        ("pacemaker-fenced", "stonith_admin -L"),
+    ],
+)
+def test_hanging_command_is_rejected(daemon: str, command: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", FREEZE(daemon))
+    result = session.run("node1", command)
+    assert result.exit == 3
+    assert "waits for a frozen daemon on node1" in result.stderr
+
+
+def test_daemons_ignore_terminal_stop_signals() -> None:
+    session = Session("tutorial")
+    assert session.run("node1", "killall -TSTP corosync chronyd").exit == 0
+    assert list_frozen(session) == []
+
+
+@pytest.mark.parametrize(
+    ("dialect", "message"), [("2.1", "to ipc after 5 tries"), ("3.0", "after 5 attempts and will now be killed")]
+)
+def test_frozen_daemon_is_killed_at_the_fifth_failed_check(dialect: str, message: str) -> None:
+    session = Session("tutorial", dialect=dialect)
+    session.run("node2", FREEZE("pacemaker-schedulerd"))
+    session.wait(29)
+    assert list_frozen(session, "node2") == ["pacemaker-schedulerd"]
+    session.wait(8)
+    assert list_frozen(session, "node2") == []
+    assert message in session.run("node2", "journalctl").stdout
+
+
+def test_frozen_pacemakerd_respawns_a_daemon_only_when_it_continues() -> None:
+    session = Session("tutorial")
+    session.run("node2", FREEZE("pacemakerd") + "; kill -9 $(pidof pacemaker-schedulerd); sleep 60")
+    assert session.run("node2", "pidof pacemaker-schedulerd").exit == 1
+    assert session.run("node2", "pkill -CONT pacemakerd; sleep 1; pidof pacemaker-schedulerd").exit == 0
+
+
+def test_systemd_wakes_a_frozen_service_to_stop_it() -> None:
+    session = Session("tutorial")
+    session.run("node1", FREEZE("pacemakerd"))
+    assert session.run("node1", "systemctl stop pacemaker").exit == 0
+    session.settle()
+    assert session.running()["vip"] == ["node2"]
+
+
+def test_shutdown_without_corosync_escalates_and_leaves_the_resources_running() -> None:
+    session = Session("tutorial")
+    session.run("node1", FREEZE("corosync"))
+    session.run("node1", "systemctl stop pacemaker")
+    assert session.world.time // 60_000 == 20
+    assert session.run("node1", "pidof pacemakerd").exit == 1
+    assert session.running()["vip"] == ["node1", "node2"]
+
+
+def test_frozen_web_server_counts_as_an_outage() -> None:
+    session = Session("tutorial")
+    session.run("node1", "killall -STOP httpd; sleep 5; killall -CONT httpd")
+    session.settle()
+    assert session.downtime("httpd")["seconds"].tolist() == [5]
+
+
+def test_world_with_a_backlog_can_be_pickled() -> None:
+    session = Session("tutorial")
+    session.run("node1", FREEZE("corosync") + "; pkill -9 httpd; sleep 20")
+    stack = session.world.stacks["node1"]
+    assert stack.backlog
+    assert pickle.loads(pickle.dumps(stack.backlog)) == stack.backlog
+
+
+def test_freezing_ends_with_a_power_loss() -> None:
+    session = Session("tutorial")
+    session.run("node1", FREEZE("corosync"))
+    session.power("node1", on=False)
+    session.power("node1", on=True)
+    assert session.view("node2").nodes == {"node1": "online", "node2": "online"}
