@@ -353,7 +353,7 @@ def record_node_loss(
 
     cibstore.update_status(stage, dc, edit)
     fail_actions_on(stage, dc, name)
-    if was_up and not orderly:
+    if (was_up or state.get("expected") == "member") and not orderly:
         text = f"Stonith/shutdown of node {name} was not expected"
         log(stage, dc, "peer_update_callback", text, "warning")
     if was_up:

@@ -1,7 +1,7 @@
 """Frozen daemons, shutdown locks and self-fencing, compared with recordings of Pacemaker 2.1.5 and Corosync 3.1.7.
 
 Next to a session, ``NAME.warnings.txt`` has the distinct warnings and errors from the logs of its real nodes, except
-those of the set-up and those that depend on a race between a restarting controller and the scheduler.
+those of the set-up and those that depend on a race between exiting or restarting daemons.
 """
 
 from __future__ import annotations
