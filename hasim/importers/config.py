@@ -147,7 +147,7 @@ class ImportedConfig:
             raise ConfigImportError("static")
         # Unlike the constructor, this does not repeat the warnings that are in `notes`.
         header = {"hasim": 1, "scenario": "own", "dialect": str(self.dialect), "lang": lang, "cib": self.cib.text()}
-        session = Session.from_header(header | self.stack_options)
+        session = Session.from_header({**header, **self.stack_options})
         self.record_gaps(session)
         return session
 

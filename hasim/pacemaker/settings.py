@@ -94,6 +94,7 @@ _ALL_INPUTS = "All scheduler inputs are kept."
 
 _PROPERTIES = (
     *_list_recorded("action-limits", "batch-limit node-action-limit stop-all-resources"),
+    *_list_recorded("concurrent-fencing", "concurrent-fencing", "The default is true, as in Pacemaker 3.0."),
     *_list_recorded("disabled-monitor", "stop-orphan-actions"),
     *_list_recorded("fence-reaction", "fence-reaction"),
     *_list_recorded("fencing-attempts", "stonith-max-attempts"),
@@ -125,7 +126,6 @@ _PROPERTIES = (
     *_list_recorded("daemon-sessions/shutdown-lock-refresh", "shutdown-lock"),
     *_list_recorded("daemon-sessions/shutdown-lock-limit", "shutdown-lock-limit"),
     *_list_settings(_SCHEDULER, "cluster-name", "The value of `#cluster-name` in rules."),
-    *_list_settings(_SCHEDULER, "concurrent-fencing", "The default is true, as in Pacemaker 3.0."),
     *_list_settings(_SCHEDULER, "fence-remote-without-quorum node-pending-timeout"),
     *_list_settings(_INFORMATIONAL, "dc-version cluster-infrastructure", "Written by the cluster."),
     *_list_settings(_INFORMATIONAL, "last-lrm-refresh", "Like any change, a new value starts a transition."),
@@ -155,6 +155,7 @@ _PROPERTIES = (
 _RESOURCE_META = (
     *_list_recorded("clone-order", "clone-min interleave ordered"),
     *_list_recorded("critical", "critical is-managed maintenance migration-threshold"),
+    *_list_recorded("loose-groups", "collocated"),
     *_list_recorded("migration-limit", "allow-migrate"),
     *_list_recorded("multiple-active", "multiple-active"),
     *_list_recorded("node-health", "allow-unhealthy-nodes"),
@@ -166,7 +167,7 @@ _RESOURCE_META = (
     *_list_recorded("unique-clones", "globally-unique clone-max clone-node-max promoted-max promoted-node-max"),
     *_list_recorded("real-sessions/stickiness", "resource-stickiness"),
     *_list_recorded("recorded-sessions/failure-expires", "failure-timeout"),
-    *_list_settings(_SCHEDULER, "collocated master-max master-node-max remote-allow-migrate"),
+    *_list_settings(_SCHEDULER, "master-max master-node-max remote-allow-migrate"),
     *_list_settings(_INFORMATIONAL, "description clone-state"),
     *_list_settings(
         _UNVERIFIED,
@@ -184,6 +185,7 @@ _OPERATION_META = (
     *_list_recorded("disabled-monitor", "enabled"),
     *_list_recorded("on-fail-demote", "role on-fail on-fail=demote"),
     *_list_recorded("on-fail-fence", "on-fail=fence"),
+    *_list_recorded("operation-defaults", "on-fail=restart"),
     *_list_recorded("record-pending", "record-pending"),
     *_list_recorded("restart-container", "on-fail=restart-container"),
     *_list_recorded("shutdown-escalation", "timeout"),

@@ -48,7 +48,7 @@ DOCUMENTED = {
     OPERATION: """
         name interval timeout enabled record-pending role start-delay interval-origin description requires can_fail
         on-fail on-fail=ignore on-fail=block on-fail=stop on-fail=demote on-fail=fence on-fail=standby
-        on-fail=restart-container""",
+        on-fail=restart on-fail=restart-container""",
 }
 """Documented names and values that are missing from the metadata of Pacemaker 2.1.5 and from crmsh's lists."""
 METADATA = {

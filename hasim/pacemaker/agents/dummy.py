@@ -67,8 +67,21 @@ class Dummy(ResourceAgent):
         return super().execute(call)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return OK if the state file exists."""
-        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=DURATION)
+        """Return OK if the state file exists, unless OCF_CHECK_LEVEL selects one of the agent's test modes.
+
+        Level 10 takes 30 seconds, level 30 fails, and level 40 exits with the number in the state file. The random
+        failures of level 20 are not simulated.
+        """
+        file = call.machine.find_file(self._path(call))
+        if file is None:
+            return ActionResult(NOT_RUNNING, after=DURATION)
+        level, code = call.parameters.get("OCF_CHECK_LEVEL"), str(file.content).strip()
+        if level == "30":
+            return ActionResult(ERROR, "hyperdrive quota reached", DURATION)
+        if level == "40" and code.isdecimal():
+            reason = f"CPU ejected. Observed leaving the Kronosnet galaxy at {code} times the speed of light."
+            return ActionResult(int(code[:9]) % 256, reason, DURATION)
+        return ActionResult(OK, after=DURATION + (30_000 if level == "10" else 0))
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the state file; on the node of `fail_start_on` the start fails, but creates the file too."""

@@ -81,8 +81,12 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         issues.append(("main", "error", "CIB did not pass schema validation"))
     else:
         issues = list(_collect_issues(cib))
+    if dialect.has_early_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
+        issues = [issue for issue in issues if issue[0] != "set_group_flag"]
     lines = [_format_line(*issue, dialect) for issue in issues]
-    doubtful = any(function in ("pe__unpack_resource", "unpack_requires") for function, _, _ in issues)
+    doubtful = any(
+        function in ("pe__unpack_resource", "unpack_requires", "set_group_flag") for function, _, _ in issues
+    )
     if errors or any(level == "error" for _, level, _ in issues):
         last = "Errors found during check: config not valid"
     elif doubtful:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from hasim.cib import Cib, CibError, Element
+from hasim.cib.value_parsing import parse_boolean
 from hasim.pacemaker.scheduler.unpack.resources import MOST_INSTANCES
 
 Issue = tuple[str, str, str]
@@ -65,6 +66,7 @@ class _MetaValidator:
         self.templates = templates
         self.defaults = defaults
         self.nodes = nodes
+        self.reported: set[str] = set()
 
     def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         """Check the resources in an element; `instance` is an instance suffix such as ``:0``."""
@@ -74,11 +76,21 @@ class _MetaValidator:
             elif child.tag == "bundle":
                 yield from self.check_children(child, {}, "")
 
+    def _check_group(self, meta: Mapping[str, str]) -> Iterator[Issue]:
+        """Warn once about each deprecated meta-attribute that a group turns off."""
+        for name in ("ordered", "collocated"):
+            if parse_boolean(meta.get(name)) is False and name not in self.reported:
+                self.reported.add(name)
+                text = f"Support for the '{name}' group meta-attribute is deprecated and will be removed"
+                yield "set_group_flag", "warning", f"{text} in a future release (use a resource set instead)"
+
     def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         template = self.templates.get(resource.get("template") or "", {})
         meta = {**self.defaults, **inherited, **template, **_get_pairs(resource)}
         meta = {name: value for name, value in meta.items() if value != "#default"}
         yield from _check_values(resource.id + instance, meta, self.fencing)
+        if resource.tag == "group":
+            yield from self._check_group(meta)
         passed = {**inherited, **template, **_get_pairs(resource)}
         if resource.tag not in ("clone", "master"):
             yield from self.check_children(resource, passed, instance)
