@@ -47,11 +47,15 @@ def import_corosync_conf(text: str, cib: Cib, dialect: Dialect) -> tuple[str, li
     try:
         tree = parse_sections(text)
         supported = format_conf(_remove_unsupported(tree, dialect))
-        match_entries(read_imported_conf(supported, dialect), list_members(cib) or (), cib)
+        conf = read_imported_conf(supported, dialect)
+        entries = match_entries(conf, list_members(cib) or (), cib)
     except ConfError as error:
         raise ConfigImportError("corosync-conf", error=mask_text(str(error))) from None
     settings = list(iter_settings(tree))
     unsupported = [f"{path}: {value}" for path, value in settings if _is_unsupported(path, value, dialect)]
+    own = {*entries, *(value for entry in entries.values() for key, value in entry.keys.items() if key != "nodeid")}
+    if conf.device is not None and conf.device.host in own:  # The simulated qnetd would outlive its node.
+        unsupported.append(f"quorum.device.net.host: {conf.device.host} (a cluster node)")
     ignored = [path for path, _ in settings if _has_no_effect(path)]
     return supported, [
         *iter_setting_notes("corosync.unsupported", unsupported),
@@ -92,7 +96,7 @@ def iter_stack_notes(
 ) -> Iterator[ImportNote]:
     """Yield notes on the settings in effect with this corosync.conf and these SBD variables; `key` is their source."""
     conf = read_imported_conf(text, dialect) if text else None
-    sbd = infer_sbd_setup(cib, variables, has_quorum_device=conf is not None and conf.device is not None)
+    sbd = infer_sbd_setup(cib, variables, None if conf is None else conf.device)
     if conf is None:
         members = {name: f"192.168.0.{number}" for number, name in enumerate(list_members(cib) or DEFAULT_NODES, 1)}
         conf = read_conf(format_default_conf(dialect, (members, {}), "", sbd), dialect)

@@ -86,12 +86,12 @@ halt() {{ :; }}
 systemctl() {{
   case "$*" in *reboot*|*poweroff*|*halt*) ;; *) command systemctl "$@" ;; esac
 }}
+_record() {{ printf '%s\\t' "$@" >> {_STACK_FILE}; echo >> {_STACK_FILE}; }}
 pcs() {{
   case "$1 $2" in
     "cluster cib"|"cluster cib-push") ;;
-    "cluster node") case "$3" in *-remote|*-guest) ;; *) return 0 ;; esac ;;
-    "cluster setup"|"cluster config"|"cluster link"|"quorum "*|"stonith sbd")
-      printf '%s\\t' "$@" >> {_STACK_FILE}; echo >> {_STACK_FILE}; return 0 ;;
+    "cluster node") case "$3" in *-remote|*-guest) ;; remove|delete) _record "$@"; return 0 ;; *) return 0 ;; esac ;;
+    "cluster setup"|"cluster config"|"cluster link"|"quorum "*|"stonith sbd") _record "$@"; return 0 ;;
     "cluster "*|"host "*|"pcsd "*|"status "*|"status") return 0 ;;
     *" cleanup"|*" refresh"|*" failcount"|"resource relocate"|"resource restart"|"resource debug-"*) return 0 ;;
     "stonith fence"|"stonith confirm"|"stonith history") return 0 ;;

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
+from hasim.cib import CibError
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.import_notes import INCOMPLETE_KEYS
 from hasim.pacemaker.corosync.conf import CorosyncConf
@@ -163,6 +164,8 @@ def test_pcs_commands_configure_corosync(commands: str, expected: dict[str, obje
     ("command", "reported"),
     [
         ("pcs quorum device add model net host=q heuristics mode=on 'exec_x=ping -c 1 gw'", "heuristics.mode: on"),
+        ("pcs quorum device add model net host=node2", "node2 (a cluster node)"),
+        ("pcs cluster node remove node2", "node remove"),
         ("pcs quorum expected-votes 1", "expected-votes"),
         ("pcs stonith sbd enable SBD_TIMEOUT_ACTION=flush,off", "SBD_TIMEOUT_ACTION"),
         ("pcs stonith sbd device setup device=/dev/sdx msgwait-timeout=120", "msgwait-timeout"),
@@ -193,3 +196,31 @@ def test_status_is_restored_with_other_node_ids() -> None:
     original.standby("node1")
     text = format_conf().replace("name: a", "name: node2").replace("name: b", "name: node1")
     assert Session.from_config(original.cib().text(), corosync_conf=text).running() == original.running()
+
+
+@pytest.mark.parametrize("timeout", ["40", "-1"])
+def test_assumed_watchdog_timeout_fits_the_quorum_device(timeout: str) -> None:
+    text = f"{NODES}primitive app Dummy\nproperty stonith-watchdog-timeout={timeout}"
+    session = Session.from_config(text, corosync_conf=format_conf(quorum=DEVICE))
+    session.power("a", on=False)
+    assert session.running()["app"] == ["b"]
+
+
+def test_watchdog_that_is_faster_than_the_quorum_device_is_rejected() -> None:
+    with pytest.raises(CibError, match="sync_timeout"):
+        Session.from_config(f"pcs quorum device add model net host=q\npcs stonith sbd enable\n{PCS_APP}")
+
+
+def test_start_delay_applies_to_later_boots() -> None:
+    session = Session.from_config(f"pcs stonith sbd enable device=/dev/sdx SBD_DELAY_START=60\n{PCS_APP}")
+    session.power("node2", on=False)
+    session.fault("power-on", node="node2")
+    session.wait(70)
+    assert session.world.stacks["node2"].cib is None
+    session.wait(40)
+    assert session.world.stacks["node2"].cib is not None
+
+
+def test_settings_with_which_pacemaker_cannot_start_are_rejected() -> None:
+    with pytest.raises(CibError, match="does not start"):
+        Session.from_config(f"pcs stonith sbd enable SBD_PACEMAKER=no\n{PCS_APP}")

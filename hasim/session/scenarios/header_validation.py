@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
-from hasim.cib import Cib, Dialect
+from hasim.cib import Cib, CibError, Dialect
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import LANGUAGES
 from hasim.linux.time_formats import get_timezone
@@ -124,7 +124,7 @@ def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:
     if cib is None or name != "own":
         return options
     variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
-    sbd = infer_sbd_setup(cib, variables, has_quorum_device=conf is not None and conf.device is not None)
+    sbd = infer_sbd_setup(cib, variables, None if conf is None else conf.device)
     options = replace(options, cluster_name=read_cluster_name(cib), sbd=sbd)
     return replace(options, corosync_conf=_build_corosync_conf(options, cib, conf))
 
@@ -144,6 +144,12 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd)
+    sbd, device = options.sbd, None if options.dialect.has_early_daemons else conf.device
+    if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
+        raise CibError(
+            f"the cluster cannot run: sbd distrusts a quorum device whose sync_timeout ({device.sync_timeout} ms) "
+            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise the latter and stonith-watchdog-timeout"
+        )
     if conf.links > options.links:
         raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")
     try:

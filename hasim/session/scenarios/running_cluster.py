@@ -23,7 +23,7 @@ from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.scenarios.bare_servers import build_machines, build_world
 from hasim.session.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 from hasim.session.scenarios.header_validation import ScenarioOptions, register_scenario
-from hasim.session.scenarios.sbd import SbdSetup, enable_sbd
+from hasim.session.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
 from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load
 
@@ -122,6 +122,11 @@ def _start_cluster_cached(key: _ClusterKey) -> World:
         if name == dc:
             stage.wait(1000)  # the longest-running controller wins the election, measured in whole seconds
     settle(stage)
+    if conf and stage.stacks[find_first_online(stage)].cib is None:
+        raise CibError("Pacemaker does not start with these Corosync and SBD settings; check them on a real node")
+    if sbd is not None:
+        for name in options.members:
+            stage.machines[name] = set_start_delay(stage.machines[name], sbd, start_time)
     return stage.freeze()
 
 

@@ -13,6 +13,7 @@ from hasim.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import with_device
 from hasim.linux.services.unitfile import list_enablement_links, read_unit
+from hasim.pacemaker.corosync.conf import DeviceConf
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
@@ -55,31 +56,33 @@ def validate_sbd_variables(variables: object) -> dict[str, str]:
 
 
 def infer_sbd_setup(
-    cib: Cib, variables: Mapping[str, str] | None = None, *, has_quorum_device: bool = False
+    cib: Cib, variables: Mapping[str, str] | None = None, device: DeviceConf | None = None
 ) -> SbdSetup | None:
     """Return the SBD setup, or None if the cluster does not use SBD.
 
-    `variables` are those of /etc/sysconfig/sbd. If they are unknown, the configuration implies them.
+    `variables` are those of /etc/sysconfig/sbd. If they are unknown, the configuration and the quorum
+    `device` imply them.
     """
     fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
-    devices = [device for device in fence_devices if device.get("type") in SBD_AGENTS]
+    devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
     if variables is not None:
         others = dict(variables)
         disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
         seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
         return SbdSetup(disks[: len(STORAGES)], seconds or DEFAULT_WATCHDOG, tuple(others.items()))
-    paths = dict.fromkeys(path for device in devices for path in _list_disk_paths(device) if path.startswith("/"))
+    paths = dict.fromkeys(path for item in devices for path in _list_disk_paths(item) if path.startswith("/"))
     if devices:
         return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
     timeout = read_configured_timeout(cib)
+    least = 0 if device is None else -(-device.sync_timeout // 1000)  # sbd distrusts a slower quorum device.
+    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG, least))
     if timeout.startswith("-"):
-        return SbdSetup()
+        return default
     if seconds := parse_duration(timeout) // 1000:
-        # The property is usually twice the watchdog timeout, which must exceed a quorum device's sync_timeout.
-        return SbdSetup(timeout=max(1, seconds // 2 if has_quorum_device else min(DEFAULT_WATCHDOG, seconds // 2)))
+        return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2), min(least, seconds)))
     options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
     needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
-    return SbdSetup() if needs_watchdog and is_true(options.get("have-watchdog")) else None
+    return default if needs_watchdog and is_true(options.get("have-watchdog")) else None
 
 
 def _list_disk_paths(device: Element) -> list[str]:
@@ -95,7 +98,7 @@ def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
     for path in sbd.disks:
         machine = with_device(machine, path)
     settings = f'SBD_DEVICE="{";".join(sbd.disks)}"\nSBD_WATCHDOG_TIMEOUT={sbd.timeout}\n'
-    settings += "".join(f'{name}="{value}"\n' for name, value in sbd.variables)
+    settings += "".join(f'{name}="{value}"\n' for name, value in sbd.variables if name != "SBD_DELAY_START")
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
     files = machine.files
     unit = read_unit(files, "sbd.service")
@@ -104,3 +107,9 @@ def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
         files = files if files.is_dir(folder) else files.mkdir(folder, parents=True)
         files = files.link(link, "/usr/lib/systemd/system/sbd.service", now=now)
     return replace(machine, files=files)
+
+
+def set_start_delay(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
+    """Set SBD_DELAY_START on a machine whose sbd is already running, so that only later boots wait."""
+    delay = dict(sbd.variables).get("SBD_DELAY_START")
+    return machine if delay is None else machine.append_to_file(PATH, f"SBD_DELAY_START={delay}\n", now=now)
