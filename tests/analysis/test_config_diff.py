@@ -106,7 +106,7 @@ def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFi
     new.write_text(BANNED, encoding="utf-8")
     assert main(["check", str(old), str(new), "--save", str(folder)]) == 1
     printed = capsys.readouterr().out
-    assert printed.startswith("This change makes 2 things worse and ")
+    assert printed.startswith("FAIL: This change makes 2 things worse and ")
     assert "a loses power: web moved to b after" in printed
     files = sorted(folder.iterdir())
     assert len(files) == 2
