@@ -117,6 +117,16 @@ def test_no_export_contains_a_secret_of_the_cib(tmp_path: Path, capsys: pytest.C
     assert [] == list_leaks(texts)
 
 
+def test_check_exports_no_secret(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    source, saved = tmp_path / "one.crm", tmp_path / "findings"
+    statement = 'primitive db ocf:acme:db description=CANARY params login=CANARY options="-pCANARY"'
+    source.write_text(f"node a\n{statement}\nproperty stonith-enabled=false", encoding="utf-8")
+    assert 1 == main(["check", str(source), "--seconds=0", "--workers=1", "--format=json", f"--save={saved}"])
+    files = {path.name: path.read_text(encoding="utf-8") for path in saved.iterdir()}
+    assert files
+    assert [] == list_leaks(files | {"output": "".join(capsys.readouterr())})
+
+
 def test_no_export_contains_a_typed_secret(tmp_path: Path) -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy params passwd=CANARY1")
