@@ -25,7 +25,7 @@ FORBIDDEN_MODULES = frozenset(
 HARMLESS = (
     *("urllib.parse.", "io.BytesIO", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
-    "concurrent.futures.wait",
+    *("concurrent.futures.wait", "threading.Lock"),
 )
 """Members of forbidden modules that only process strings, use a given seed, or use a given executor."""
 FORBIDDEN_CALLS = frozenset({"open", "exec", "eval", "compile", "__import__", "input", "breakpoint"})
