@@ -118,7 +118,7 @@ def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFi
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     assert suite.get("failures") == "2"
     assert main(["check", str(old), str(old)]) == 0
-    assert capsys.readouterr().out.startswith("This change makes nothing worse and nothing better.")
+    assert capsys.readouterr().out.startswith("PASS: This change makes nothing worse and nothing better.")
 
 
 def test_japanese_output_fits_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
