@@ -17,7 +17,7 @@ from hasim.cib import Cib
 from hasim.i18n import format_list, translate
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
 from hasim.linux.world import EventRecord
-from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker import World
 from hasim.pacemaker.agents.ocf import OK, PROMOTED
 from hasim.pacemaker.daemons.status_edits import put_attribute
 from hasim.pacemaker.records import (
@@ -31,15 +31,17 @@ from hasim.pacemaker.records import (
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.pacemaker.settle import settle
+from hasim.session.sandbox import Sandbox
 from hasim.session.scenarios.recorded_status import (
     find_agentless_resources,
     list_recorded_instances,
     unpack_recorded_status,
 )
 
-OBSERVATION_MS: Final = 60_000
+OBSERVATION_SECONDS: Final = 60
 """How long the cluster runs before it is left to settle."""
+MAX_RECORDS: Final = 10_000
+"""The number of event records after which a cluster is taken to be in an endless loop."""
 MAX_LISTED: Final = 6
 """Differences listed per reason; the rest are only counted."""
 
@@ -176,11 +178,11 @@ class ForecastComparison:
     """
 
     def __init__(self, cib: Cib, initial: World) -> None:
-        stage = MutableCluster(initial)
-        stage.wait(OBSERVATION_MS)
-        self.settled = settle(stage)
-        self._records: list[EventRecord] = [*initial.setup_transitions, *stage.records]
-        self.world = stage.freeze()
+        sandbox = Sandbox(initial, lambda stage: len(stage.records) > MAX_RECORDS)
+        sandbox.apply({"wait": OBSERVATION_SECONDS})
+        self.settled = len(sandbox.world.records) <= MAX_RECORDS and sandbox.settle()
+        self.world = sandbox.world
+        self._records = [*initial.setup_transitions, *(item for step in sandbox.steps for item in step.world.records)]
         recorded = unpack_recorded_status(cib, initial.start)
         self._resumed = recorded is not None
         instances = list_recorded_instances(recorded) if recorded is not None else []
@@ -203,7 +205,7 @@ class ForecastComparison:
             if isinstance(record, TransitionRecord)
         ]
         final = _find_dc_cib(self.world)
-        self._final = None if final is None else unpack_cluster(final, int(stage.now))
+        self._final = None if final is None else unpack_cluster(final, initial.start + self.world.time // 1000)
 
     @cached_property
     def differences(self) -> tuple[ForecastDifference, ...]:
@@ -228,7 +230,20 @@ class ForecastComparison:
             ForecastDifference("node", name, ("offline",), ("online",), DifferenceReason.NODES_STARTED)
             for name in self._started
         ]
+        if not self.settled and all(difference.explained for difference in differences):
+            differences += self._list_restless(forecast, simulated)
         return tuple(sorted(differences, key=lambda difference: list(DifferenceReason).index(difference.reason)))
+
+    def _list_restless(self, forecast: _State, simulated: _State) -> list[ForecastDifference]:
+        """Return the resource with the last operation, which may be in its forecast state only for a moment."""
+        last = [record for record in self._records if isinstance(record, OperationResultRecord)][-1:]
+        keys = [("resource", record.resource.partition(":")[0]) for record in last]
+        return [
+            ForecastDifference(
+                *key, _get_value(forecast, key), _get_value(simulated, key), DifferenceReason.NOT_SETTLED
+            )
+            for key in keys
+        ]
 
     def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
         """Bisect the scheduler inputs for the event after which the forecast for `key` is the simulated state."""
@@ -340,7 +355,8 @@ def _read_state(cluster: WorkingSet, *, forecast: bool) -> _State:
     for node in cluster.nodes:
         # A simulated transition does not record shutdowns or the fencing of remote nodes.
         fenced = node.is_remote and node.unclean and cluster.options.fencing_enabled
-        if forecast and (node.shutting_down or fenced) and not node.running:
+        is_held = any(resource.managed or (resource.failed and not resource.maintenance) for resource in node.running)
+        if forecast and (node.shutting_down or fenced) and not is_held:
             continue
         if node.unclean or (node.online and not node.pending):
             state["node", node.name] = ("unclean" if node.unclean else "online",)

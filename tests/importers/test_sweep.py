@@ -1,0 +1,117 @@
+"""Import every CIB of Pacemaker's scheduler regression suite, run it, and ask ``hasim why`` about it."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from hasim.cib import Cib
+from hasim.i18n import translate
+from hasim.importers import DifferenceReason, ImportMode, parse_config
+from hasim.importers.forecast_comparison import ForecastComparison, format_differences
+from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_until_idle
+from hasim.pacemaker import World
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.session.scenarios.recorded_status import unpack_recorded_status
+from scripts.fetch_suite import list_known_cases
+from tests.support.conformance import SUITE, list_cases
+from tests.support.scheduler_oracle import run_simulated
+
+pytestmark = pytest.mark.conformance
+CASES = sorted(list_known_cases() & set(list_cases()))
+BATCHES = 12
+PROBLEM = re.compile(r"\* (Recover|Fence) |FAILED|UNCLEAN")
+
+NOT_SIMULATED = {"bundle-nested-colocation"}
+"""A container uses the port of the remote node that hosts it."""
+BOUND_TO_FAIL = {"op-defaults"}
+"""A Dummy resource sleeps for longer than its timeouts, so it fails on real nodes too."""
+
+
+@pytest.fixture(params=range(BATCHES))
+def batch(request: pytest.FixtureRequest) -> list[str]:
+    if not CASES:
+        pytest.skip("the regression suite is missing: run python -m scripts.fetch_suite")
+    return CASES[request.param :: BATCHES]
+
+
+def get_path(name: str) -> Path:
+    return SUITE / "xml" / f"{name}.xml"
+
+
+def read_summary(name: str) -> str:
+    return (SUITE / "summary" / f"{name}.summary").read_text(encoding="utf-8")
+
+
+def find_failed_resources(cib: Cib) -> set[str]:
+    """Return the resources with an unexpected result in their history, other than that of a probe."""
+    failed = set()
+    for history in (element for element in cib.status.walk() if element.tag == "lrm_resource"):
+        for entry in history.children:
+            key, code = (entry.get("transition-key") or "").split(":"), entry.get("rc-code")
+            is_probe = (entry.get("operation"), entry.get("interval")) == ("monitor", "0") and code in ("0", "7", "8")
+            if code != (key[2] if len(key) > 3 else "0") and not is_probe and entry.get("op-status") != "-1":
+                failed.add(history.id.partition(":")[0])
+    return failed
+
+
+def find_final_cib(world: World) -> Cib | None:
+    stacks = world.stacks.items()
+    return next((stack.cib for name, stack in stacks if stack.controller and stack.controller.dc == name), None)
+
+
+def check_import(name: str) -> None:
+    config = parse_config(get_path(name).read_bytes())
+    assert (config.mode is ImportMode.STATIC) == (name in NOT_SIMULATED)
+    if config.mode is ImportMode.STATIC:
+        return
+    initial = config.create_session().world
+    comparison = ForecastComparison(config.cib, initial)
+    reasons = {difference.reason for difference in comparison.differences}
+    if name in BOUND_TO_FAIL:
+        assert DifferenceReason.NEW_FAILURE in reasons
+        return
+    assert comparison.settled
+    assert [item for item in comparison.differences if not item.explained] == []
+
+    final = find_final_cib(comparison.world)
+    assert final is None or find_failed_resources(final) <= find_failed_resources(config.cib)
+    recorded = unpack_recorded_status(config.cib, initial.start)
+    if recorded is None:
+        assert DifferenceReason.NODES_STARTED in reasons or not has_status(config.cib)
+        assert {"status.none", "status.down"} & {note.key for note in config.notes}
+        return
+    if final is None:
+        assert all(node.shutting_down for node in recorded.nodes if node.online and not node.is_remote)
+        return
+    assert final.status.all("tickets") == config.cib.status.all("tickets")
+
+    roles = read_roles(unpack_cluster(final, initial.start + comparison.world.time // 1000))
+    if "*" not in read_summary(name).partition("Transition Summary:")[2].partition("Executing Cluster")[0]:
+        assert {key: value for key, value in roles.items() if value} == {
+            key: value for key, value in read_roles(recorded).items() if value
+        }, "an idle cluster was disturbed"
+    forecast = read_roles(simulate_until_idle(recorded.cib, initial.start))
+    words = set(re.findall(r"[\w.-]+", "\n".join(format_differences(comparison.differences, "en"))))
+    assert {key for key in (*roles, *forecast) if roles.get(key, {}) != forecast.get(key, {})} <= words
+
+
+def test_imported_clusters_follow_the_forecast_or_report_why_not(batch: list[str]) -> None:
+    problems = {}
+    for name in batch:
+        try:
+            check_import(name)
+        except Exception as error:  # Report all cases of the batch.
+            problems[name] = repr(error)
+    assert not problems
+
+
+def test_why_never_reports_a_problem_as_all_well(batch: list[str]) -> None:
+    for name in batch:
+        if PROBLEM.search(read_summary(name)):
+            result = run_simulated(["why", str(get_path(name))])
+            assert result.exit in (0, 1), name
+            assert result.stdout, name
+            assert translate("answer.all_well", "en") not in result.stdout, name
