@@ -202,14 +202,17 @@ class ImportedConfig:
         lang : str, default "en"
             Language of the text.
         verbose : bool, default False
-            Add the consequence of each assumption.
+            Add the consequence of each assumption, and list each of the explained `differences`.
 
         Returns
         -------
         list of str
             One entry per assumption.
         """
-        reasons = dict.fromkeys(item.describe_reason(lang) for item in self.differences if item.explained)
+        explained = [item for item in self.differences if item.explained]
+        reasons = dict.fromkeys(
+            item.describe_reason(lang) + (f" {item.describe(lang)}" if verbose else "") for item in explained
+        )
         differences = [translate("check.assumption.forecast", lang, reason=reason) for reason in reasons]
         return [*format_assumptions(self.notes, lang, verbose=verbose), *differences]
 

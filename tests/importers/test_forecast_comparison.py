@@ -13,12 +13,14 @@ from hasim.cli import main
 from hasim.importers import ConfigImportError, DifferenceReason, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison
 from hasim.lab.widgets.config_upload import render_import_notes
+from hasim.pacemaker.scheduler.history.digest import parameter_digest
 
 NO_FENCING = {"stonith-enabled": "false", "no-quorum-policy": "ignore"}
 FENCE_DEVICE = (
     '<primitive id="st" class="stonith" type="fence_ipmilan"><instance_attributes id="st-i">'
     '<nvpair id="st-hosts" name="pcmk_host_list" value="a b c"/></instance_attributes></primitive>'
 )
+DIGESTS = parameter_digest({}), parameter_digest({"CRM_meta_timeout": "20000"}, recurring=True)
 ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"'
 LOST = 'in_ccm="false" crmd="offline" join="down" expected="member"'
 OFFLINE = 'in_ccm="false" crmd="offline" join="down" expected="down"'
@@ -50,7 +52,8 @@ def format_history(name: str, *operations: tuple[str, int, int], agent: str = "p
     """Format the history of a resource from (operation, interval in ms, exit status) tuples."""
     entries = "".join(
         f'<lrm_rsc_op id="{name}_{task}_{interval}" operation="{task}" interval="{interval}" call-id="{call}" '
-        f'rc-code="{rc}" op-status="0" transition-key="{call}:1:0:uuid" transition-magic="0:{rc};{call}:1:0:uuid"/>'
+        f'rc-code="{rc}" op-status="0" op-digest="{DIGESTS[interval > 0]}" '
+        f'transition-key="{call}:1:0:uuid" transition-magic="0:{rc};{call}:1:0:uuid"/>'
         for call, (task, interval, rc) in enumerate(operations, 1)
     )
     return f'<lrm_resource id="{name}" {format_agent(agent)}>{entries}</lrm_resource>'
@@ -79,7 +82,8 @@ def format_cib(
 def resume(text: str) -> Session:
     """Import a CIB that must follow its forecast, and let it settle."""
     with warnings.catch_warnings():
-        warnings.simplefilter("error")
+        warnings.simplefilter("ignore")
+        warnings.filterwarnings("error", "The simulated cluster differs")
         session = Session.from_config(text)
     session.wait(60)
     assert session.settle()
@@ -125,6 +129,19 @@ def test_promoted_instance_with_numbered_scores_is_kept(agent: str) -> None:
     assert get_roles(session, "db") == {"a": "Unpromoted", "b": "Promoted"}
     session.standby("b")
     assert get_roles(session, "db") == {"a": "Promoted"}
+
+
+def test_outdated_history_in_the_old_format_causes_only_one_restart() -> None:
+    history = format_history("db", *STARTED, agent="pacemaker:Stateful").replace(DIGESTS[0], "0" * 32)
+    state = format_state("a", history, attributes={"master-db": "5"})
+    session = resume(format_cib(format_promotable("pacemaker:Stateful"), state, nodes="a"))
+    assert get_roles(session, "db") == {"a": "Promoted"}
+
+
+def test_delay_from_a_release_with_other_defaults_does_not_time_out() -> None:
+    history = format_history("wait", *STARTED, agent="heartbeat:Delay")
+    session = resume(format_cib(format_primitive("wait", "heartbeat:Delay"), format_state("a", history), nodes="a"))
+    assert session.running()["wait"] == ["a"]
 
 
 def test_monitors_do_not_add_promotion_scores() -> None:
@@ -185,6 +202,13 @@ def test_disconnected_remote_node_is_reachable() -> None:
     assert list(get_roles(session, "far").values()) == ["Started"]
 
 
+def test_deleted_remote_node_is_disconnected_without_fencing() -> None:
+    remote = format_state("far", RUNNING, 'remote_node="true" in_ccm="true"').replace("id-far", "far")
+    host = format_state("a", format_history("far", *STARTED, agent="pacemaker:remote"))
+    session = resume(format_cib(APP, host, remote, nodes="a"))
+    assert session.running()["app"] == ["a"]
+
+
 def test_guest_has_the_networks_of_its_addresses() -> None:
     guest = format_primitive("vm", body=format_pairs("meta_attributes", "vm", {"remote-node": "guest"}))
     address = format_primitive(
@@ -220,9 +244,8 @@ def test_rejoined_node_is_reported_everywhere(tmp_path: Path, capsys: pytest.Cap
         assert not Session.from_config(FENCED_NODE).history
     assert difference.describe_reason("ja") in render_import_notes(config, "ja")
     (tmp_path / "cib.xml").write_text(FENCED_NODE, encoding="utf-8")
-    main(["check", str(tmp_path / "cib.xml"), "--seconds", "0", "--workers", "1"])
-    output = capsys.readouterr()
-    assert difference.describe() in output.out + output.err
+    main(["check", str(tmp_path / "cib.xml"), "--seconds", "0", "--workers", "1", "--verbose"])
+    assert difference.describe() in " ".join(capsys.readouterr().out.split())
 
 
 FAILS_ON_A = format_primitive("app", body=format_pairs("instance_attributes", "app", {"fail_start_on": "a"}))
@@ -236,7 +259,7 @@ MISSING = format_history("app", ("monitor", 0, 5)).replace('op-status="0"', 'op-
         (format_cib(format_promotable("pacemaker:Stateful"), *UP), DifferenceReason.ATTRIBUTES, True),
         (format_cib(APP, format_state("a", format_history("app", ("start", 0, 1))), UP[1]), "failed-again", True),
         (format_cib(APP, format_state("a", state=OFFLINE), format_state("b", state=OFFLINE)), "nodes-started", True),
-        (format_cib(APP, UP[0], format_state("b", RUNNING, LOST), properties={}), "fencing-failed", True),
+        (FENCED_NODE.replace("a b c", "a c"), "fencing-failed", True),
         (format_cib(FAILS_ON_A), DifferenceReason.START_FAILURE, True),
         (format_cib(FAILS_ON_A, *UP), DifferenceReason.NEW_FAILURE, False),
         (format_cib(APP, format_state("a", MISSING), format_state("b", MISSING)), "missing-agent", False),

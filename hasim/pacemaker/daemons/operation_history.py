@@ -89,7 +89,9 @@ def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
 
 def _compute_partial_digests(stage: MutableCluster, node: str, request: OperationRequest) -> dict[str, str]:
     """Return the digests that depend on the agent's metadata."""
-    machine = stage.machines[node]
+    machine = stage.machines.get(node)
+    if machine is None:  # a guest node that has never booted
+        return {}
     agent = find_installed_agent(machine, request.agent_class, request.provider, request.type, stage.stub_agents)
     if agent is None or not stage.dialect.records_partial_digests:
         return {}
@@ -150,6 +152,10 @@ def store_result(stage: MutableCluster, node: str, result: OperationResult, host
         return
     host = host or find_router_node(stage, node)
     history = get_history(stage, node, host).get(request.resource) or _create_history(request)
+    if request.operation == "stop":
+        # An imported status from Pacemaker 1.0 has an entry for each action, which no later result would replace.
+        legacy = frozenset(f"{request.resource}_{action}_0" for action in ("start", "promote", "monitor"))
+        history = status_edits.drop_operations(history, legacy)
     for name in list_entry_ids(stage.dialect, result):
         history = status_edits.put_operation(history, build_entry(stage, node, name, result, request.call, host))
     _store_history(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})

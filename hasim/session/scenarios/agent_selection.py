@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from collections import Counter
 
+from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
 from hasim.pacemaker.agents import ResourceAgent, find_agent, format_agent_name
+from hasim.pacemaker.agents.simple import DelayAgent
+from hasim.pacemaker.scheduler.configured_operations import operation_options
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
-from hasim.pacemaker.scheduler.history.parameter_changes import operation_parameters
+from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT, operation_parameters
 from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.session.scenarios.recorded_status import RecordedInstance, list_recorded_instances
 
@@ -30,7 +34,11 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
         agent = find_agent(resource.agent_class, resource.provider, resource.type)
         if agent is None or resource.agent_class == "stonith" or resource.is_remote_connection:
             continue
-        if _lacks_parameter(resource, cluster) or _lacks_action(resource, agent, reloads=resource in reloaded):
+        if (
+            _lacks_parameter(resource, cluster)
+            or _lacks_action(resource, agent, reloads=resource in reloaded)
+            or _has_other_defaults(resource, agent)
+        ):
             names.add(format_agent_name(resource.agent_class, resource.provider, resource.type))
     # Each simulated server has a single web server, which two resources would share.
     servers = Counter(leaf.id if leaf.unique else leaf.configured_id for leaf in resources if leaf.type == "apache")
@@ -51,6 +59,17 @@ def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -
         "reload": reloads,
     }
     return any(is_needed and action not in agent.actions() for action, is_needed in needed.items())
+
+
+def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
+    """Return whether Delay would time out with its default delays, which differ between releases."""
+    if not isinstance(agent, DelayAgent):
+        return False
+    for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
+        timeout = parse_duration(operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT
+        if name not in parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
+            return True
+    return False
 
 
 def _awaits_reload(instance: RecordedInstance) -> bool:

@@ -15,7 +15,9 @@ from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.corosync.conf import ConfError, CorosyncConf
 from hasim.pacemaker.http_client import start_client
 from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.pacemaker.remote.router_node import is_remote
 from hasim.pacemaker.scheduler.remote import is_connection
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.world import World
 from hasim.session.errors import check_name
 from hasim.session.scenarios.config_files import CLUSTER_NAME, format_default_conf
@@ -170,8 +172,12 @@ def list_members(cib: Cib) -> list[str] | None:
 
 
 def list_remote_nodes(cib: Cib) -> tuple[str, ...]:
-    """Return the names of the configured Pacemaker Remote nodes."""
-    return tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib) if is_connection(primitive)))
+    """Return the names of the Pacemaker Remote nodes that are configured, or were deleted but are still connected."""
+    names = [primitive.id for primitive in list_primitives(cib) if is_connection(primitive)]
+    if any(is_remote(state) and state.get("uname") not in names for state in cib.status.all("node_state")):
+        nodes = unpack_cluster(cib, read_timestamp(cib)).nodes
+        names += [node.name for node in nodes if node.is_remote and not node.is_guest and node.online]
+    return tuple(dict.fromkeys(names))
 
 
 def _parse_text(header: Mapping[str, Any], name: str, default: str) -> str:
