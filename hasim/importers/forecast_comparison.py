@@ -34,6 +34,7 @@ from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.session.sandbox import Sandbox
 from hasim.session.scenarios.recorded_status import (
     find_agentless_resources,
+    is_shutting_down,
     list_recorded_instances,
     unpack_recorded_status,
 )
@@ -61,6 +62,7 @@ class DifferenceReason(StrEnum):
     FAILED_AGAIN = "failed-again"
     FENCING_FAILED = "fencing-failed"
     NODES_STARTED = "nodes-started"
+    SHUTDOWN_CANCELED = "shutdown-canceled"
     NODE_REJOINED = "node-rejoined"
     NODE_JOINED = "node-joined"
     NODE_LEFT = "node-left"
@@ -205,13 +207,15 @@ class ForecastComparison:
             if isinstance(record, TransitionRecord)
         ]
         final = _find_dc_cib(self.world)
-        self._final = None if final is None else unpack_cluster(final, initial.start + self.world.time // 1000)
+        self._final = (
+            None if final is None else _Snapshot(final, initial.start + self.world.time // 1000, len(self._records))
+        )
 
     @cached_property
     def differences(self) -> tuple[ForecastDifference, ...]:
         """The differences, ordered by reason with the unexplained ones first."""
         forecast = self._inputs[0].forecast
-        simulated = {} if self._final is None else _read_state(self._final, forecast=False)
+        simulated = {} if self._final is None else _read_state(self._final.cluster, forecast=False)
         causes = {
             key: self._find_cause(key, simulated.get(key))
             for key in sorted({*forecast, *simulated})
@@ -248,9 +252,11 @@ class ForecastComparison:
     def _find_cause(self, key: _Key, simulated: tuple[str, ...] | None) -> _Cause:
         """Bisect the scheduler inputs for the event after which the forecast for `key` is the simulated state."""
         inputs, expected = self._inputs, self._inputs[0].forecast.get(key)
+        if inputs[-1].forecast.get(key) != simulated:
+            if self._final is None or not self.settled or self._final.forecast.get(key) != simulated:
+                return self._explain_unfinished(key, simulated)
+            inputs = [*inputs, self._final]  # Transitions without actions are not recorded.
         low, high = 0, len(inputs) - 1
-        if inputs[high].forecast.get(key) != simulated:
-            return self._explain_unfinished(key, simulated)
         if inputs[1].forecast.get(key) != expected:
             high = 1
         while high - low > 1:
@@ -276,6 +282,8 @@ class ForecastComparison:
 
     def _explain_change(self, key: _Key, before: _Snapshot, after: _Snapshot) -> _Cause:
         """Explain why two consecutive scheduler inputs lead to different forecasts for `key`."""
+        if before is self._inputs[0] and self._resumed and is_shutting_down(before.cluster):
+            return DifferenceReason.SHUTDOWN_CANCELED, ()
         records = self._records[before.position : after.position]
         joined = tuple(sorted({record.node for record in records if isinstance(record, JoinRecord)}))
         if key[1] in joined:
@@ -352,17 +360,20 @@ def _find_dc_cib(world: World) -> Cib | None:
 def _read_state(cluster: WorkingSet, *, forecast: bool) -> _State:
     """Return the state of each node that is not offline, and the nodes of each active primitive."""
     state: dict[_Key, tuple[str, ...]] = {}
+    gone = set()
     for node in cluster.nodes:
         # A simulated transition does not record shutdowns or the fencing of remote nodes.
         fenced = node.is_remote and node.unclean and cluster.options.fencing_enabled
         is_held = any(resource.managed or (resource.failed and not resource.maintenance) for resource in node.running)
         if forecast and (node.shutting_down or fenced) and not is_held:
-            continue
-        if node.unclean or (node.online and not node.pending):
+            gone.add(node.name)
+        elif node.unclean or (node.online and not node.pending):
             state["node", node.name] = ("unclean" if node.unclean else "online",)
     for name, roles in read_roles(cluster).items():
-        if roles:
-            labels = (f"{node} ({role})" if role == "Promoted" else node for node, role in roles.items())
+        labels = [
+            f"{node} ({role})" if role == "Promoted" else node for node, role in roles.items() if node not in gone
+        ]
+        if labels:
             state["resource", name] = tuple(sorted(labels))
     return state
 

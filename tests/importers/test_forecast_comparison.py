@@ -260,6 +260,7 @@ MISSING = format_history("app", ("monitor", 0, 5)).replace('op-status="0"', 'op-
         (format_cib(APP, format_state("a", format_history("app", ("start", 0, 1))), UP[1]), "failed-again", True),
         (format_cib(APP, format_state("a", state=OFFLINE), format_state("b", state=OFFLINE)), "nodes-started", True),
         (FENCED_NODE.replace("a b c", "a c"), "fencing-failed", True),
+        (format_cib(APP, format_state("a", RUNNING, ONLINE, {"shutdown": "1"}), nodes="a"), "shutdown-canceled", True),
         (format_cib(FAILS_ON_A), DifferenceReason.START_FAILURE, True),
         (format_cib(FAILS_ON_A, *UP), DifferenceReason.NEW_FAILURE, False),
         (format_cib(APP, format_state("a", MISSING), format_state("b", MISSING)), "missing-agent", False),

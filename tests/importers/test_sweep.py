@@ -14,6 +14,7 @@ from hasim.importers.forecast_comparison import ForecastComparison, format_diffe
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_until_idle
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.session.scenarios.recorded_status import unpack_recorded_status
 from scripts.fetch_suite import list_known_cases
 from tests.support.conformance import SUITE, list_cases
@@ -62,6 +63,16 @@ def find_final_cib(world: World) -> Cib | None:
     return next((stack.cib for name, stack in stacks if stack.controller and stack.controller.dc == name), None)
 
 
+def list_instances(cluster: WorkingSet, ignored_nodes: set[str]) -> set[tuple[str, str, bool]]:
+    """Return (resource, node, whether promoted) for each active instance."""
+    return {
+        (resource, node, role == "Promoted")
+        for resource, roles in read_roles(cluster).items()
+        for node, role in roles.items()
+        if node not in ignored_nodes
+    }
+
+
 def check_import(name: str) -> None:
     config = parse_config(get_path(name).read_bytes())
     assert (config.mode is ImportMode.STATIC) == (name in NOT_SIMULATED)
@@ -77,25 +88,24 @@ def check_import(name: str) -> None:
     assert [item for item in comparison.differences if not item.explained] == []
 
     final = find_final_cib(comparison.world)
-    assert final is None or find_failed_resources(final) <= find_failed_resources(config.cib)
+    assert final is not None
+    assert find_failed_resources(final) <= find_failed_resources(config.cib)
     recorded = unpack_recorded_status(config.cib, initial.start)
     if recorded is None:
         assert DifferenceReason.NODES_STARTED in reasons or not has_status(config.cib)
         assert {"status.none", "status.down"} & {note.key for note in config.notes}
         return
-    if final is None:
-        assert all(node.shutting_down for node in recorded.nodes if node.online and not node.is_remote)
-        return
     assert final.status.all("tickets") == config.cib.status.all("tickets")
 
-    roles = read_roles(unpack_cluster(final, initial.start + comparison.world.time // 1000))
+    end = unpack_cluster(final, initial.start + comparison.world.time // 1000)
+    # A node that has shut down no longer reports the unmanaged resources that it left running.
+    left = {node.name for node in end.nodes if not node.online} & {n.name for n in recorded.nodes if n.shutting_down}
+    actual = list_instances(end, left)
     if "*" not in read_summary(name).partition("Transition Summary:")[2].partition("Executing Cluster")[0]:
-        assert {key: value for key, value in roles.items() if value} == {
-            key: value for key, value in read_roles(recorded).items() if value
-        }, "an idle cluster was disturbed"
-    forecast = read_roles(simulate_until_idle(recorded.cib, initial.start))
+        assert actual == list_instances(recorded, left), "an idle cluster was disturbed"
+    forecast = list_instances(simulate_until_idle(recorded.cib, initial.start), left)
     words = set(re.findall(r"[\w.-]+", "\n".join(format_differences(comparison.differences, "en"))))
-    assert {key for key in (*roles, *forecast) if roles.get(key, {}) != forecast.get(key, {})} <= words
+    assert {resource for resource, _, _ in actual ^ forecast} <= words
 
 
 def test_imported_clusters_follow_the_forecast_or_report_why_not(batch: list[str]) -> None:

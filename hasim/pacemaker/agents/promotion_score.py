@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from hasim.cib import Element
+from hasim.cib.identity_cache import cache_by_identity
 from hasim.pacemaker.agents import AgentCall
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.remote.router_node import find_router_node
@@ -26,6 +28,22 @@ def has_imported_score(call: AgentCall) -> bool:
 
 def _find_target(call: AgentCall) -> str:
     """Return the node that holds the attribute: with ``container-attribute-target=host``, the host of a guest."""
-    if call.request.meta.get("CRM_meta_container_attribute_target", "").lower() == "host":
-        return call.stage.network.carriers.get(call.node, call.node)
+    host = call.stage.network.carriers.get(call.node)
+    router = find_router_node(call.stage, call.node) if host else ""
+    cib = call.stage.stacks[router].cib if router else None
+    if host and cib is not None and call.request.resource.partition(":")[0] in _find_host_targeted(cib.resources):
+        return host
     return call.node
+
+
+@cache_by_identity(16)
+def _find_host_targeted(resources: Element) -> frozenset[str]:
+    """Return the ids of the resources that have or inherit ``container-attribute-target=host``."""
+    return frozenset(
+        inner.id
+        for resource in resources.walk()
+        for block in resource.all("meta_attributes")
+        for pair in block.all("nvpair")
+        if pair.get("name") == "container-attribute-target" and (pair.get("value") or "").lower() == "host"
+        for inner in resource.walk()
+    )

@@ -48,6 +48,11 @@ def _complete(element: Element) -> Element:
     )
 
 
+def is_shutting_down(cluster: WorkingSet) -> bool:
+    """Return whether all online cluster nodes are shutting down. This is not resumed, as no cluster would be left."""
+    return all(node.shutting_down for node in cluster.nodes if node.online and not node.is_remote)
+
+
 def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
     """Return one instance for each operation history."""
     return [RecordedInstance(item, item.resource) for item in cluster.histories if item.resource is not None]
@@ -66,6 +71,8 @@ def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]
     instance numbers, so the score that applied on the node is stored without one.
     """
     values = {name: value for name, value in node.transient.items() if name not in DAEMON_ATTRIBUTES}
+    if is_shutting_down(cluster):
+        values.pop("shutdown", None)
     numbered = [match for name in node.attributes if (match := _NUMBERED_SCORE.fullmatch(name))]
     if not numbered:
         return values
@@ -139,7 +146,7 @@ class RecordedInstance:
         meta |= {
             f"CRM_meta_{name.replace('-', '_')}": text
             for name, text in resource.meta.items()
-            if name.startswith(("remote-", "container-"))
+            if name.startswith("remote-")
         }
         parameters = {name: text for name, text in values.items() if name not in meta}
         names = resource.agent_class, resource.provider, resource.type

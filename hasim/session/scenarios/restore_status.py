@@ -96,7 +96,7 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     )
     _restore_daemon_state(stage, cib, cluster, instances)
     for node in nodes:
-        if node.online and node.transient.get("shutdown", "0") not in ("", "0"):
+        if node.online and read_transient_attributes(cluster, node).get("shutdown", "0") not in ("", "0"):
             if node.is_remote:  # The cluster reconnects at once, so the daemon is assumed to come back.
                 systemd.restart(stage, node.name, "pacemaker_remote.service")
             else:
