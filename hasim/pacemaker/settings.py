@@ -95,6 +95,7 @@ _ALL_INPUTS = "All scheduler inputs are kept."
 _PROPERTIES = (
     *_list_recorded("action-limits", "batch-limit node-action-limit stop-all-resources"),
     *_list_recorded("concurrent-fencing", "concurrent-fencing", "The default is true, as in Pacemaker 3.0."),
+    *_list_recorded("crmd-transition-delay", "crmd-transition-delay", "The older name of `transition-delay`."),
     *_list_recorded("disabled-monitor", "stop-orphan-actions"),
     *_list_recorded("fence-reaction", "fence-reaction"),
     *_list_recorded("fencing-attempts", "stonith-max-attempts"),
@@ -143,7 +144,6 @@ _PROPERTIES = (
     *_list_settings(_MINOR, "pe-error-series-max", _ALL_INPUTS, "-1"),
     *_list_settings(_MINOR, "pe-input-series-max", _ALL_INPUTS, "4000"),
     *_list_settings(_MINOR, "pe-warn-series-max", _ALL_INPUTS, "5000"),
-    *_list_settings(_IGNORED, "crmd-transition-delay", "Use `transition-delay`.", "0"),
     *_list_settings(_IGNORED, "default-action-timeout", f"{_REMOVED_IN_2} Use `op_defaults`.", "20s"),
     *_list_settings(_IGNORED, "default-resource-stickiness", f"{_REMOVED_IN_2} Use `rsc_defaults`.", "0"),
     *_list_settings(_IGNORED, "is-managed-default", f"{_REMOVED_IN_2} Use `rsc_defaults`.", "true"),
@@ -238,7 +238,12 @@ class SettingUse:
         """Return the row of the table that applies, or None if Pacemaker does not know the name."""
         table, name = SETTINGS[self.scope], _OLDER_NAMES.get(self.name, self.name)
         setting = table.get(f"{name}={self.value.lower()}") or table.get(name)
-        if setting is None and self.scope is SettingScope.CLUSTER and name.replace("_", "-") in table:
+        if (
+            setting is None
+            and self.scope is SettingScope.CLUSTER
+            and "-" not in name
+            and name.replace("_", "-") in table
+        ):
             # Pacemaker 1.1 also accepts many properties with underscores.
             return Setting(name, SettingSupport.IGNORED, default=table[name.replace("_", "-")].default)
         return setting

@@ -133,6 +133,7 @@ def test_defaults_match_the_metadata() -> None:
         ("fence-reaction", "stop", False),
         ("fencing-reaction", "Panic", True),
         ("stonith_enabled", "false", True),
+        ("no_quorum-policy", "ignore", False),
         ("redis_REPL_INFO", "node1", False),
     ],
 )

@@ -124,7 +124,8 @@ def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCU
 
 
 def _get_transition_delay(stage: MutableCluster, dc: str) -> int:
-    return parse_duration(get_cluster_option(stage, dc, "transition-delay", "0"))
+    older = get_cluster_option(stage, dc, "crmd-transition-delay", "0")
+    return parse_duration(get_cluster_option(stage, dc, "transition-delay", older))
 
 
 def _schedule_calculation(stage: MutableCluster, dc: str, delay: int) -> None:
