@@ -67,6 +67,13 @@ class ServicePart:
         """Return whether any instance is serving on the machine."""
         return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
 
+    def list_unique_instances(self, machine: Machine) -> list[str]:
+        """Return the ids of the globally unique instances serving on the machine, if the agent tells them apart."""
+        primitive, *unique = self.instances
+        if not unique or self._resolve(machine).is_serving(machine, primitive):
+            return []
+        return [parameters["#id"] for parameters in unique if self._resolve(machine).is_serving(machine, parameters)]
+
     def is_promoted(self, machine: Machine) -> bool:
         """Return whether any instance is promoted on the machine."""
         return any(self._resolve(machine).is_promoted(machine, parameters) for parameters in self.instances)
@@ -74,12 +81,16 @@ class ServicePart:
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A service with the parts that it needs. A clone runs on several machines, `promoted` on so many of them."""
+    """A service with the parts that it needs.
+
+    A clone runs on several machines, at most `clone_max` if that is set, and is promoted on `promoted` of them.
+    """
 
     name: str
     parts: tuple[ServicePart, ...]
     clone: bool = False
     promoted: int = 0
+    clone_max: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,7 +161,16 @@ def _build_service(world: World, element: Element, known: Cib) -> Service | None
         return None
     clone = element.tag in ("clone", "master", "bundle")
     promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
-    return Service(element.id, tuple(parts), clone, promoted)
+    clone_max = read_clone_max(element, known, int(world.now), world.timezone)
+    return Service(element.id, tuple(parts), clone, promoted, clone_max)
+
+
+def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int | None:
+    """Return the ``clone-max`` of a top-level resource, or None unless it is a clone that sets the option."""
+    if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
+        return None
+    resources = unpack_cached(known, now, timezone).resources
+    return next((resource.clone_max for resource in resources if resource.id == element.id), None)
 
 
 def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
@@ -191,11 +211,12 @@ def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind
 
 
 class ServingPrimitives(NamedTuple):
-    """The ids of the primitives that serve clients on one machine, and of those that are promoted there."""
+    """The ids of the primitives and unique instances that serve clients on one machine, and of the promoted ones."""
 
     serving: frozenset[str] = frozenset()
     promoted: frozenset[str] = frozenset()
     storage_fenced: bool = False
+    instances: frozenset[str] = frozenset()
 
 
 def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
@@ -204,7 +225,10 @@ def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrim
         return ServingPrimitives()
     serving = [part for part in parts if part.is_serving(machine)]
     promoted = (part.id for part in serving if part.is_promoted(machine))
-    return ServingPrimitives(frozenset(part.id for part in serving), frozenset(promoted), machine.storage_fenced)
+    instances = frozenset(name for part in serving for name in part.list_unique_instances(machine))
+    return ServingPrimitives(
+        frozenset(part.id for part in serving), frozenset(promoted), machine.storage_fenced, instances
+    )
 
 
 def assess_service(
@@ -213,8 +237,9 @@ def assess_service(
     """Determine which machines provide a service.
 
     A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
-    promoted instance. The service is up (`ServiceState.well`) if there is such a machine, unless two machines hold the
-    same address or write the same data. A machine that is fenced from storage can neither read nor write data.
+    promoted instance. The service is available if there is such a machine, unless two machines hold the same address
+    or write the same data. A machine that is fenced from storage can neither read nor write data. A clone is active
+    twice if it exceeds ``clone-max``, or if a globally unique instance runs on two machines.
     """
     needed = {part.id for part in service.parts}
     connected = tuple(name for name in activity if name not in unplugged)
@@ -227,13 +252,18 @@ def assess_service(
     has_data = any(part.kind is ServicePartKind.DATA for part in service.parts)
     usable = tuple(name for name, state in activity.items() if not (has_data and state.storage_fenced))
     providers = tuple(name for name in connected if name in usable and needed and needed <= activity[name].serving)
-    for kind in () if service.clone else ServicePartKind:
+    limit = service.clone_max if service.clone else 1
+    for kind in ServicePartKind:
         # An unplugged machine can still write to a shared disk.
         candidates = usable if kind is ServicePartKind.DATA else connected
         for part in (part for part in service.parts if part.kind is kind):
             holders = tuple(name for name in candidates if part.id in activity[name].serving)
-            if len(holders) > 1:
+            if limit is not None and len(holders) > limit:
                 return ServiceState(providers, kind, holders)
+            for parameters in part.instances[1:]:
+                holders = tuple(name for name in candidates if parameters["#id"] in activity[name].instances)
+                if len(holders) > 1:
+                    return ServiceState(providers, kind, holders)
     return ServiceState(providers)
 
 

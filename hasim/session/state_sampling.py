@@ -34,6 +34,7 @@ from hasim.pacemaker.service_availability import (
     assess_service,
     has_same_resources,
     read_activity,
+    read_clone_max,
     read_part,
 )
 from hasim.session.inputs import RunAction
@@ -93,7 +94,7 @@ class StateSampler:
         for node, machine in world.machines.items():
             state, running = self._inspect(machine)
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
-            activity[node] = ServingPrimitives(state.serving | devices, state.promoted)
+            activity[node] = state._replace(serving=state.serving | devices)
             for name in sorted(running | devices):
                 role = "Promoted" if name in state.promoted else "Unpromoted"
                 roles[name, node] = role if name in catalog.promotable else "Started"
@@ -176,11 +177,13 @@ def _read_catalog(cib: Cib, world: World | MutableCluster) -> SampledConfigurati
     promotable: set[str] = set()
     for top in cib.resources.children:
         is_clone, promoted = top.tag not in ("primitive", "group"), promoted_max.get(top.id, 0)
+        clone_max = read_clone_max(top, cib, int(world.now), world.timezone)
         for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
             members = _list_members(element)
             # A disabled group member also stops the members after it; the rest of the group still serves.
             wanted = list(takewhile(enabled.__contains__, members)) or members
-            resources[element.id] = Service(element.id, _select_parts(map(parts.get, wanted)), is_clone, promoted)
+            selected = _select_parts(map(parts.get, wanted))
+            resources[element.id] = Service(element.id, selected, is_clone, promoted, clone_max)
         members = _list_members(top)
         promotable.update(members if promoted else ())
         if any(part is None or part.has_clients for part in map(parts.get, members)):

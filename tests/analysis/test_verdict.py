@@ -162,6 +162,15 @@ def test_instance_of_a_unique_clone_can_be_broken() -> None:
     assert not any("could not be simulated" in gap for gap in search.assess().gaps)
 
 
+@pytest.mark.parametrize(
+    ("meta", "twice"),
+    [("clone-max=1", True), ("globally-unique=true clone-max=2 clone-node-max=2", True), ("clone-max=2", False)],
+)
+def test_clone_is_active_twice_in_an_unfenced_partition(meta: str, twice: bool) -> None:
+    search = search_single_faults(Session.from_config(f"{UNFENCED}{APP}clone apps app meta {meta}\n"))
+    assert ("cut:a:b apps=twice" in search.assess().failures) == twice
+
+
 def test_forecast_difference_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session.from_config(SAFE)
     difference = ForecastDifference("resource", "app", ("a",), ("b",), DifferenceReason.UNEXPLAINED)
