@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from hasim.session import Session
+from tests.support import DATA
 
 SWITCH = (
     'primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc pcmk_host_map="node1:1;node2:2;node3:3"\n'
@@ -68,3 +71,14 @@ def test_node_that_has_never_had_quorum_does_not_fence_itself() -> None:
     session.power("node1", on=True)
     assert session.world.machines["node1"].on
     assert not session.view("node1").quorate
+
+
+def test_log_says_why_a_remote_node_is_fenced() -> None:
+    path = DATA / "remote-sessions" / "fenced-power.session.jsonl"
+    head, *lines = map(json.loads, path.read_text("utf-8").splitlines())
+    session = Session.from_header(head)
+    for line in lines:
+        session.apply(line)
+    log = session.run("node1", "journalctl").stdout
+    assert "Remote node remote1 will be fenced: remote connection is unrecoverable" in log
+    assert "Scheduling node remote1 for fencing" in log

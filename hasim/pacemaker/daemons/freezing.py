@@ -5,6 +5,8 @@ The events that a frozen daemon misses are kept by :mod:`hasim.pacemaker.backlog
 
 from __future__ import annotations
 
+from typing import Any
+
 from hasim.cib import Unsupported
 from hasim.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
 from hasim.linux.mutable_world import on
@@ -90,12 +92,14 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
         stage.schedule(RESPAWN + 1 if role == "attrd" else 0, events.BacklogDue())
 
 
-@on(MachineOff)
-@on(events.MembershipChanged)
-def on_node_loss(stage: MutableCluster, event: ScheduledEvent[object]) -> None:
+def on_node_loss(stage: MutableCluster, event: ScheduledEvent[Any]) -> None:
     """Release what was waiting for a frozen daemon on a node that may have left."""
     if any(stack.backlog for stack in stage.stacks.values()):
         stage.schedule(0, events.BacklogDue())
+
+
+on(MachineOff)(on_node_loss)
+on(events.MembershipChanged)(on_node_loss)
 
 
 def _unfreeze(stage: MutableCluster, node: str, role: str) -> bool:
