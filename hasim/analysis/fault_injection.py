@@ -12,6 +12,7 @@ from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.state_key import compute_state_key
 from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
+from hasim.pacemaker.cluster_status import get_current_cib, unpack_cached
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.records import (
     FenceFailureRecord,
@@ -138,6 +139,15 @@ class InjectionResult:
     def outages(self) -> tuple[ServiceOutcome, ...]:
         """The outcomes that need an administrator."""
         return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
+
+    @property
+    def hides_failed_fencing(self) -> bool:
+        """Whether a node that lost power stays unfenced, although no outage shows it."""
+        if self.event.kind != "power-off" or self.outages or (cib := get_current_cib(self.world)) is None:
+            return False
+        cluster = unpack_cached(cib, int(self.world.now), self.world.timezone)
+        is_unclean = any(node.unclean for node in cluster.nodes if node.name == self.event.node)
+        return is_unclean and cluster.options.fencing_enabled
 
 
 class DowntimeMeter:

@@ -9,22 +9,20 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
+from hasim.analysis.config_errors import ConfigError, find_config_errors
 from hasim.analysis.diagnosis import NO_FENCING, NO_MONITOR, Diagnosis, diagnose_inactive
 from hasim.analysis.failover_table import FailoverRow, build_static_table, map_service_primitives, similarity_key
 from hasim.analysis.outage_search import (
     OutageFinding,
     OutageSearch,
     compute_severity_key,
-    find_config_errors,
-    format_error_key,
     format_inactive_key,
 )
 from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
-from hasim.explain.impossible_roles import ImpossibleRole
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
-from hasim.pacemaker.service_availability import find_stopped_ids
+from hasim.pacemaker.service_availability import ServiceMonitor, find_stopped_ids
 
 MAX_UNGROUPED_FINDINGS: Final = 20
 """Above this number of single-fault findings, similar ones are grouped."""
@@ -66,11 +64,13 @@ class OutageReport:
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
     """Warnings from importing the configuration."""
-    config_errors: tuple[ImpossibleRole, ...] = ()
+    config_errors: tuple[ConfigError, ...] = ()
     assumptions: tuple[str, ...] = ()
     advisories: tuple[AvoidableInterruption, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)
     """The cause and remedy for the first inactive service."""
+    placement: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """The nodes that provide each service before any fault; empty if only the scheduler was consulted."""
     unexplained: int = 0
     """The number of diagnoses and advisory checks skipped for lack of time."""
 
@@ -201,6 +201,7 @@ def build_report(
             )
         )
     trace_search, inactive = search.trace_search, (*search.inactive, *search.inactive_members)
+    states = ServiceMonitor(search.services).assess(search.initial_world.machines, search.initial_world.network)
     return OutageReport(
         nodes=search.nodes,
         services=tuple(service.name for service in search.services),
@@ -216,6 +217,7 @@ def build_report(
         config_errors=search.config_errors,
         advisories=tuple(advisories.values()),
         inactive_diagnosis=diagnose_inactive(search.initial_world, inactive, lang),
+        placement={service.name: state.by for service, state in zip(search.services, states, strict=True)},
         unexplained=count - done,
     )
 
@@ -228,7 +230,7 @@ def build_static_report(config: ImportedConfig, lang: str, baseline: frozenset[s
     inactive = tuple(name for name in map_service_primitives(config) if name not in accounted)
     errors = find_config_errors(config.cib, read_timestamp(config.cib))
     keys = (
-        *map(format_error_key, errors),
+        *(error.key for error in errors),
         *map(format_inactive_key, inactive),
         *filter(None, map(_build_row_key, table)),
     )

@@ -10,6 +10,7 @@ from itertools import chain
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption, find_advisories
+from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
@@ -19,11 +20,9 @@ from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import CheckResult, apply_baseline
 from hasim.cib import Cib
-from hasim.explain.impossible_roles import ImpossibleRole, find_impossible_roles
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.pacemaker.cluster_status import get_current_cib, read_unsimulated_settings
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
 from hasim.pacemaker.settings import SettingSupport
 from hasim.pacemaker.settle import is_busy
@@ -93,8 +92,6 @@ class OutageSearch:
         Services that are configured but not running, and therefore not analyzed.
     inactive_members : tuple of str
         Group members that are not running although the rest of their service is.
-    config_errors : tuple
-        Constraints that name a role which their resource cannot have. Each has ``describe(lang)``.
     fault_count : int
         The number of single faults.
 
@@ -121,7 +118,7 @@ class OutageSearch:
         self.max_depth = 1
         self.inactive_members = find_missing_members(session.world, self.services)
         cib = get_current_cib(session.world)
-        self.config_errors = find_config_errors(cib, int(session.world.now)) if cib is not None else ()
+        self._static_errors = find_config_errors(cib, int(session.world.now)) if cib is not None else ()
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
         self.fault_count = len(self._faults) + len(self._failed_faults)
@@ -132,6 +129,12 @@ class OutageSearch:
     def initial_world(self) -> World:
         """The settled cluster before any event."""
         return self.session.world
+
+    @property
+    def config_errors(self) -> tuple[ConfigError, ...]:
+        """Impossible roles, invalid parameters and unfenced nodes found so far. Each has ``describe(lang)``."""
+        unfenced = (event.node for event, summary in self._single_faults.items() if summary.hides_failed_fencing)
+        return (*self._static_errors, *map(build_unfenced_error, unfenced if self.services else ()))
 
     @property
     def failover_table(self) -> tuple[FailoverRow, ...]:
@@ -204,7 +207,7 @@ class OutageSearch:
         """
         findings = self.list_findings()
         required = (
-            *map(format_error_key, self.config_errors),
+            *(error.key for error in self.config_errors),
             *map(format_inactive_key, (*self.inactive, *self.inactive_members)),
             *(finding.key for finding in findings if finding.is_single_fault),
         )
@@ -328,16 +331,6 @@ def _iter_impossible_failures(
     for part in (part for service in services for part in service.parts if part.id not in breakable):
         running = (name for name, machine in world.machines.items() if machine.on and part.is_running(machine))
         yield Disturbance("fails", next(running, ""), part.id)
-
-
-def find_config_errors(cib: Cib, now: int) -> tuple[ImpossibleRole, ...]:
-    """Find the mistakes that need no simulation; `now` is in epoch seconds."""
-    return tuple(find_impossible_roles(unpack_cluster(cib, now)))
-
-
-def format_error_key(error: ImpossibleRole) -> str:
-    """Return the baseline key of a configuration error."""
-    return f"constraint:{error.constraint} {error.resource}=not-promotable"
 
 
 def format_inactive_key(name: str) -> str:

@@ -45,6 +45,7 @@ class InjectionSummary:
     outcomes: tuple[ServiceOutcome, ...]
     providers_before: tuple[tuple[str, ...], ...]
     state_key: str
+    hides_failed_fencing: bool = False
 
     @property
     def outages(self) -> tuple[ServiceOutcome, ...]:
@@ -125,7 +126,9 @@ class StateSpace:
         if not path or key not in self._visited:
             self._visited.add(key)
             self._store((*path, event), result.world)
-        return InjectionSummary(event, result.inputs, result.outcomes, result.providers_before, key)
+        return InjectionSummary(
+            event, result.inputs, result.outcomes, result.providers_before, key, result.hides_failed_fencing
+        )
 
     def inject_batch(self, task: tuple[EventPath, Sequence[Disturbance]]) -> list[InjectionSummary | None]:
         """Inject several events independently after the same path."""

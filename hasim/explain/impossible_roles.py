@@ -30,10 +30,14 @@ class ImpossibleRole:
     related: frozenset[str]
     is_ignored: bool
 
+    @property
+    def message(self) -> str:
+        """The key of the message that describes the mistake."""
+        return "answer.impossible-role.ignored" if self.is_ignored else "answer.impossible-role"
+
     def describe(self, lang: str) -> str:
         """Describe the mistake, its effect and the correction."""
-        key = "answer.impossible-role.ignored" if self.is_ignored else "answer.impossible-role"
-        return translate(key, lang, id=self.constraint, resource=self.resource, setting=self.setting)
+        return translate(self.message, lang, id=self.constraint, resource=self.resource, setting=self.setting)
 
 
 def find_impossible_roles(cluster: WorkingSet) -> list[ImpossibleRole]:

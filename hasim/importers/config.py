@@ -18,6 +18,7 @@ from hasim.cib.xml import COMMENT
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
+from hasim.importers.config_remarks import list_remarks
 from hasim.importers.corosync_conf import import_corosync_conf, iter_setting_notes, iter_stack_notes, list_named_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference, format_differences
@@ -214,7 +215,7 @@ class ImportedConfig:
             item.describe_reason(lang) + (f" {item.describe(lang)}" if verbose else "") for item in explained
         )
         differences = [translate("check.assumption.forecast", lang, reason=reason) for reason in reasons]
-        return [*format_assumptions(self.notes, lang, verbose=verbose), *differences]
+        return [*list_remarks(self.cib, lang), *format_assumptions(self.notes, lang, verbose=verbose), *differences]
 
     def list_gaps(self, lang: str = "en") -> list[str]:
         """List what was lost on import, which makes the verdict of a check inconclusive.

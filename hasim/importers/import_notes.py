@@ -9,6 +9,7 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, has_message, translate
+from hasim.importers.config_remarks import abbreviate_names, iter_misspelled_agents
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
 from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
@@ -36,6 +37,7 @@ INCOMPLETE_KEYS: Final = (
     "failed",
     "dropped",
     "attribute.unknown",
+    "agent.unknown",
     "fencing.unknown",
     "corosync.unsupported",
     "settings.ignored",
@@ -163,6 +165,9 @@ def iter_common_notes(cib: Cib) -> Iterator[ImportNote]:
     """Yield the notes that apply in both import modes."""
     for key, settings in group_setting_uses(find_unsimulated_settings(cib)).items():
         yield ImportNote(key, "nvpair", (), {"settings": settings})
+    for agent, similar in iter_misspelled_agents(cib):
+        ids = tuple(primitive.id for primitive in list_primitives(cib) if get_agent_name(primitive) == agent)
+        yield ImportNote("agent.unknown", "primitive", ids, {"agent": agent, "similar": similar})
     tickets = tuple(element.id for element in cib.constraints.all("rsc_ticket"))
     if tickets:
         yield ImportNote("tickets", "rsc_ticket", tickets)
@@ -203,7 +208,7 @@ def _iter_agent_notes(needs: HostRequirements) -> Iterator[ImportNote]:
     units = [*needs.list_service_names("systemd", "service"), *needs.list_service_names("lsb")]
     if units:
         ids = tuple(primitive.id for primitive in needs.primitives if primitive.get("type") in units)
-        yield ImportNote("units", "primitive", ids)
+        yield ImportNote("units", "primitive", ids, {"names": units})
 
 
 def _iter_fencing_notes(needs: HostRequirements) -> Iterator[ImportNote]:
@@ -273,6 +278,7 @@ _WARNING_KEYS: Final = (
     "shown",
     "nodes.status",
     "nodes.guessed",
+    "agent.unknown",
     "fencing.unknown",
     "corosync.unsupported",
     "settings.ignored",
@@ -317,11 +323,22 @@ def format_assumptions(notes: Iterable[ImportNote], lang: str, *, verbose: bool)
     )
     if verbose:
         return [
-            translate("own.remark", lang, done=note.describe_handling(lang), means=note.describe_consequence(lang))
+            translate("own.remark", lang, done=_describe_assumption(note, lang), means=note.describe_consequence(lang))
             for note in selected
         ]
     agents = [str(note.fields["agent"]) for note in selected if note.key == "stand-in"]
     if len(agents) > MAX_LISTED_IDS:
         agents[MAX_LISTED_IDS:] = [translate("answer.more", lang, count=len(agents) - MAX_LISTED_IDS)]
     stubs = translate("check.assumption.stubs", lang, agents=format_list(agents, lang))
-    return list(dict.fromkeys(stubs if note.key == "stand-in" else note.describe_handling(lang) for note in selected))
+    return list(
+        dict.fromkeys(stubs if note.key == "stand-in" else _describe_assumption(note, lang) for note in selected)
+    )
+
+
+def _describe_assumption(note: ImportNote, lang: str) -> str:
+    """Describe a note without the table of elements that accompanies it elsewhere."""
+    if note.key not in ("units", "fencing.loose"):
+        return note.describe_handling(lang)
+    names = note.fields.get("names")
+    listed = abbreviate_names(names if isinstance(names, list) else list(note.ids), lang)
+    return translate(f"check.assumption.{note.key}", lang, names=listed)

@@ -12,6 +12,7 @@ from enum import StrEnum
 from typing import Final
 
 from hasim.analysis.config_diff import evaluators
+from hasim.analysis.config_errors import ConfigError
 from hasim.analysis.failover_table import location_key
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance
@@ -119,6 +120,11 @@ class ConfigComparison:
     def select(self, kind: ChangeKind) -> tuple[OutcomeChange, ...]:
         """Return the changes of the given `ChangeKind`."""
         return tuple(change for change in self.changes if change.kind is kind)
+
+    @property
+    def new_errors(self) -> tuple[ConfigError, ...]:
+        """The configuration errors that only the new configuration has."""
+        return tuple(error for key, error in self.new.errors.items() if key not in self.old.errors)
 
     @property
     def only_old(self) -> tuple[str, ...]:

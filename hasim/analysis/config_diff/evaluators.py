@@ -12,12 +12,14 @@ from functools import cached_property
 from typing import Final, Protocol
 
 from hasim.analysis.avoidable_interruptions import cycle_standby
+from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors
 from hasim.analysis.failover_table import build_static_table
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
 from hasim.analysis.outage_search import OutageSearch
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
+from hasim.cib.timestamp import read_timestamp
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
 from hasim.pacemaker.cluster_status import get_current_cib
@@ -67,6 +69,8 @@ class ConfigEvaluator(Protocol):
     homes: Mapping[str, str]
     """The initial node of each service that runs on exactly one."""
     events: tuple[Disturbance, ...]
+    errors: dict[str, ConfigError]
+    """The configuration errors found so far, by key."""
 
     def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
         """Return the worst outcome per service, at one monitor phase or all; empty if the fault does not apply."""
@@ -93,6 +97,7 @@ class SimulatedEvaluator:
             *iter_minor_faults(start),
             *(Disturbance("returns", name) for name in self.nodes),
         )
+        self.errors = {error.key: error for error in self.search.config_errors}
         self._cache: dict[tuple[Disturbance, bool], Mapping[str, WorstOutcome]] = {}
 
     def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
@@ -112,6 +117,9 @@ class SimulatedEvaluator:
         worst: dict[str, WorstOutcome] = {}
         for waited in self._phases if all_phases else self._phases[:1]:
             result = inject_disturbance(waited.world, event, self.search.services)
+            if result is not None and result.hides_failed_fencing:
+                error = build_unfenced_error(event.node)
+                self.errors[error.key] = error
             for outcome in result.outcomes if result is not None else ():
                 previous = worst.get(outcome.service)
                 if result is None:
@@ -158,6 +166,7 @@ class SchedulerEvaluator:
         self.inactive: tuple[str, ...] = ()
         self.homes: Mapping[str, str] = {}
         self.events = tuple(self._rows)
+        self.errors = {error.key: error for error in find_config_errors(cib, read_timestamp(cib))}
 
     def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
         return {outcome.service: WorstOutcome(outcome) for outcome in self._rows.get(event, ())}

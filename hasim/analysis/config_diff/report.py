@@ -63,7 +63,10 @@ def run_comparison(
     if options.format == "json":
         text = dump_json(serialize_result(result, assumptions) | _serialize(comparison, changes, lang, warnings))
     elif options.format == "junit":
-        cases = _build_testcases(comparison, changes, lang)
+        cases = [
+            build_testcase("configuration", item.subject, item.describe(lang), "") for item in comparison.new_errors
+        ]
+        cases += _build_testcases(comparison, changes, lang)
         text = format_testsuite(cases, "hasim check OLD NEW", result, assumptions, warnings)
     else:
         headline = f"{result.verdict.name}: {_format_summary(comparison, lang)}"
@@ -76,6 +79,7 @@ def run_comparison(
 def _assess(comparison: ConfigComparison, old: ImportedConfig, new: ImportedConfig, lang: str) -> CheckResult:
     """Return the verdict of a comparison. One that only the scheduler has evaluated can fail, but never pass."""
     worse = tuple(change.events[0].key for change in comparison.select(ChangeKind.WORSE))
+    worse += tuple(error.key for error in comparison.new_errors)
     gaps = []
     for name, config, side in (("OLD", old, comparison.old), ("NEW", new, comparison.new)):
         if isinstance(side, SimulatedEvaluator):
@@ -128,6 +132,8 @@ def _iter_lines(comparison: ConfigComparison, changes: list[ExplainedOutcomeChan
             translate("change.moved", lang, service=relocation.service, old=relocation.old, new=relocation.new)
         )
     number = 0
+    for number, error in enumerate(comparison.new_errors, 1):
+        yield from format_item(number, [error.describe(lang)])
     for kind in ChangeKind:
         group = [explained for explained in changes if explained.change.kind is kind]
         if group:
@@ -155,6 +161,7 @@ def _format_limits(comparison: ConfigComparison, lang: str) -> Iterator[str]:
 
 def _format_summary(comparison: ConfigComparison, lang: str) -> str:
     worse, better = (len(comparison.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
+    worse += len(comparison.new_errors)
     things = [translate("change.things", lang, count=count) for count in (worse, better)]
     if worse and better:
         second = translate("change.things.again", lang, count=better)

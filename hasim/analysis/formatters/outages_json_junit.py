@@ -10,7 +10,7 @@ from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.formatters.outages_text import describe_events, describe_outcome
 from hasim.analysis.outage_report import OutageReport
-from hasim.analysis.outage_search import format_error_key, format_inactive_key
+from hasim.analysis.outage_search import format_inactive_key
 from hasim.analysis.verdict import CheckResult
 from hasim.cib import Element
 from hasim.cib.xml import write_xml
@@ -21,7 +21,7 @@ def format_json(report: OutageReport, lang: str) -> str:
     """Format the complete report. The output can serve as a baseline, through its ``accepted`` list."""
     blank = {"events": [], "outcome": [], "prevention": "", "alike": "", "like": []}
     errors = [
-        {"key": format_error_key(error), "services": sorted(error.related), "why": error.describe(lang), **blank}
+        {"key": error.key, "services": sorted(error.related), "why": error.describe(lang), **blank}
         for error in report.config_errors
     ]
     findings = [
@@ -94,8 +94,8 @@ def format_junit(report: OutageReport, lang: str) -> str:
     failures = report.result.failures
     cases = []
     for error in report.config_errors:
-        failure = error.describe(lang) if format_error_key(error) in failures else ""
-        cases.append(build_testcase("configuration", error.constraint, failure, ""))
+        failure = error.describe(lang) if error.key in failures else ""
+        cases.append(build_testcase("configuration", error.subject, failure, ""))
     for name in report.inactive:
         failure = (
             describe_outcome(ServiceOutcome(name, ServiceVerdict.DOWN), lang)

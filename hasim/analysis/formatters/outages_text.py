@@ -35,7 +35,8 @@ def format_text(report: OutageReport, lang: str, *, verbose: bool = False, has_b
     if omitted := len(findings) - len(findings[:limit]):
         lines += wrap_text(translate("check.more", lang, count=omitted))
     if report.services and report.table:
-        lines += ["", *format_fault_matrix(report.table, report.services, lang, verbose=verbose)]
+        lines += ["", *_format_placement(report, lang, limit)]
+        lines += format_fault_matrix(report.table, report.services, lang, verbose=verbose)
     for text in report.describe_limits(lang):
         lines += wrap_text(text)
     return "\n".join(lines) + "\n"
@@ -45,6 +46,13 @@ def format_preamble(headline: str, result: CheckResult, assumptions: Sequence[st
     """Format the headline, the reasons for an inconclusive verdict, and the assumptions."""
     lines = [*wrap_text(headline), *_format_bullets(result.gaps)]
     return [*lines, translate("check.title.assumptions", lang), *_format_bullets(assumptions)] if assumptions else lines
+
+
+def _format_placement(report: OutageReport, lang: str, limit: int | None) -> list[str]:
+    """Format the initial nodes of the services that run on one node, and say how to read the table."""
+    places = [f"{name} ({nodes[0]})" for name, nodes in report.placement.items() if len(nodes) == 1]
+    names = ", ".join(places[:limit]) + (", ..." if places[:limit] != places else "")
+    return wrap_text(translate("check.table.start", lang, names=names)) if places else []
 
 
 def _format_bullets(items: Sequence[str]) -> list[str]:

@@ -1,0 +1,99 @@
+"""Configuration errors that fail a check even if no simulated fault interrupts a service."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from ipaddress import ip_interface
+from typing import Final
+
+from hasim.cib import Cib
+from hasim.cib.value_parsing import is_true
+from hasim.explain.impossible_roles import find_impossible_roles
+from hasim.i18n import translate
+from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE, SINGLE
+from hasim.pacemaker.scheduler.resource import Clone, Primitive
+from hasim.pacemaker.scheduler.resource_attributes import parameters
+from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+
+CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
+"""The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""
+BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigError:
+    """A mistake in a configuration.
+
+    Attributes
+    ----------
+    key : str
+        The identifier in a baseline.
+    subject : str
+        The constraint, resource or node that is wrong.
+    related : frozenset of str
+        Ids of the affected top-level resources.
+    message : str
+        The key of the message.
+    fields : mapping
+        Values for the message.
+    """
+
+    key: str
+    subject: str
+    related: frozenset[str]
+    message: str
+    fields: Mapping[str, str] = field(default_factory=dict)
+
+    def describe(self, lang: str) -> str:
+        """Describe the mistake, its effect and the correction."""
+        return translate(self.message, lang, id=self.subject, **self.fields)
+
+
+def find_config_errors(cib: Cib, now: int) -> tuple[ConfigError, ...]:
+    """Find the mistakes that need no simulation; `now` is in epoch seconds."""
+    cluster = unpack_cluster(cib, now)
+    errors = [
+        ConfigError(
+            f"constraint:{role.constraint} {role.resource}=not-promotable",
+            role.constraint,
+            role.related,
+            role.message,
+            {"resource": role.resource, "setting": role.setting},
+        )
+        for role in find_impossible_roles(cluster)
+    ]
+    for leaf in cluster.leaves():
+        if leaf.provider == "heartbeat" and not leaf.removed and leaf.target_role is not Role.STOPPED:
+            errors += (error for node in cluster.nodes for error in _check_parameters(leaf, parameters(leaf, node)))
+    return tuple({error.key: error for error in errors}.values())
+
+
+def build_unfenced_error(node: str) -> ConfigError:
+    """Return the error for a node that the cluster does not fence after it loses power."""
+    return ConfigError(f"node:{node} unfenced", node, frozenset(), "check.error.unfenced")
+
+
+def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[ConfigError]:
+    """Yield errors for parameters that the real agent rejects, but its stub accepts."""
+    name, related = leaf.configured_id, frozenset({leaf.top.id})
+    if leaf.type in ("IPaddr", "IPaddr2") and values.get("ip"):
+        address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
+        try:
+            ip_interface(address)
+        except ValueError:
+            yield ConfigError(f"resource:{name} address", name, related, "check.error.address", {"address": address})
+    if leaf.type == "Filesystem" and isinstance(leaf.top, Clone) and _is_exclusive_mount(values):
+        setting = f"fstype={values.get('fstype') or 'auto'}"
+        yield ConfigError(f"resource:{name} fstype", name, related, "check.error.fstype", {"setting": setting})
+
+
+def _is_exclusive_mount(values: Mapping[str, str]) -> bool:
+    """Return whether the Filesystem agent refuses to run as a clone. A read-only mount can still replay a journal."""
+    fstype = values.get("fstype", "")
+    if fstype in SINGLE:
+        return not is_true(values.get("force_clones"))
+    is_read_only = "ro" in values.get("options", "").split(",")
+    is_block_device = values.get("device", "").startswith(BLOCK_DEVICE_PREFIXES)
+    return is_block_device and not is_read_only and fstype not in CLONEABLE_FILE_SYSTEMS

@@ -1,0 +1,120 @@
+"""Mistakes that no simulated outage reveals still reach the verdict or the assumptions."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+from hasim.analysis import Disturbance, OutageSearch, Verdict
+from hasim.analysis.check_command import CheckOptions, run_check
+from hasim.analysis.config_diff.report import run_comparison
+from hasim.analysis.config_errors import find_config_errors
+from hasim.importers import parse_config
+
+BASE = """\
+node 1: a
+node 2: b
+primitive power stonith:fence_aws params region=x pcmk_host_map="a:i-1;b:i-2" pcmk_delay_max=30
+primitive app Dummy op monitor interval=10
+location home app 100: b
+"""
+MOUNT = "primitive fs Filesystem params directory=/srv {}\nclone mounts fs"
+
+
+@pytest.fixture(autouse=True)
+def only_power_losses(monkeypatch: pytest.MonkeyPatch) -> None:
+    faults = [Disturbance("power-off", "a"), Disturbance("broken", "b"), Disturbance("fails", "b", "app")]
+    for module in ("outage_search", "config_diff.evaluators"):
+        monkeypatch.setattr(f"hasim.analysis.{module}.iter_major_faults", lambda world: faults)
+        monkeypatch.setattr(f"hasim.analysis.{module}.iter_minor_faults", lambda world: [])
+
+
+@pytest.mark.parametrize(
+    ("text", "failures"),
+    [
+        (BASE, ()),
+        (BASE.replace("a:i-1", "aa:i-1"), ("node:a unfenced",)),
+        (BASE + "location away power -inf: b", ("node:a unfenced",)),
+        (BASE + "location never app -inf: a", ("broken:b app=down",)),
+    ],
+    ids=["correct", "host-map", "banned-device", "banned-service"],
+)
+def test_idle_node_must_be_usable(text: str, failures: tuple[str, ...]) -> None:
+    search = OutageSearch(parse_config(text).create_session())
+    list(search.run(lambda: False, max_depth=1))
+    assert search.assess().failures == failures
+
+
+def test_comparison_fails_for_new_error_only() -> None:
+    good, bad = parse_config(BASE), parse_config(BASE.replace("a:i-1", "aa:i-1"))
+    output = run_comparison(good, bad, CheckOptions(), lambda done, total: None)
+    assert "node:a unfenced" in output.result.failures
+    assert "a is not fenced" in output.text
+    assert run_comparison(bad, bad, CheckOptions(), lambda done, total: None).result.verdict is Verdict.PASS
+
+
+@pytest.mark.parametrize(
+    ("text", "is_error"),
+    [
+        ("primitive ip IPaddr2 params ip=10.0.0.500", True),
+        ("primitive ip IPaddr2 params ip=10.0.0.5 cidr_netmask=33", True),
+        ("primitive ip IPaddr2 params ip=10.0.0.500 meta target-role=Stopped", False),
+        ("primitive ip IPaddr2 params ip=10.0.0.5 cidr_netmask=255.255.255.0", False),
+        ("primitive ip IPaddr2 params ip=2001:db8::5 cidr_netmask=64", False),
+        (MOUNT.format("device=/dev/sdb fstype=xfs"), True),
+        (MOUNT.format("device=/dev/sdb fstype=ext4 options=ro"), True),
+        (MOUNT.format("device=/dev/sdb fstype=btrfs"), True),
+        (MOUNT.format("device=/dev/sdb"), True),
+        (MOUNT.format("device=/dev/sdb fstype=xfs force_clones=true"), False),
+        (MOUNT.format("device=/dev/sdb fstype=gfs2"), False),
+        (MOUNT.format("device=/dev/sr0 fstype=iso9660 options=ro"), False),
+        (MOUNT.format("device=nas:/export fstype=nfs"), False),
+    ],
+)
+def test_parameters_that_real_agent_rejects(text: str, is_error: bool) -> None:
+    errors = find_config_errors(parse_config(BASE + text).cib, 0)
+    assert len(errors) == is_error
+    assert all(error.subject in error.describe(lang) for error in errors for lang in ("en", "ja"))
+
+
+@pytest.mark.parametrize(
+    ("agent", "suggestion"),
+    [
+        ("ocf:heartbeat:IPadr2", "ocf:heartbeat:IPaddr2"),
+        ("ocf:heartbeat:filesystem", "ocf:heartbeat:Filesystem"),
+        ("ocf:hearbeat:nginx", "ocf:heartbeat:nginx"),
+        ("ocf:heartbeat:ping", "ocf:pacemaker:ping"),
+        ("ocf:heartbeat:nginx", ""),
+        ("ocf:heartbeat:SAPHana", ""),
+        ("ocf:acme:nginx2", ""),
+    ],
+)
+def test_misspelled_agent_is_a_gap(agent: str, suggestion: str) -> None:
+    gaps = parse_config(f"{BASE}primitive other {agent}").list_gaps()
+    assert [f"mean {suggestion}?" in gap for gap in gaps] == [True] * bool(suggestion)
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("property stonith-enabled=false", "fencing is disabled"),
+        ("property stonith-enabld=false", "ignores them: stonith-enabld=false"),
+        ("property no-quorum-policy=ignor", "ignores them: no-quorum-policy=ignor"),
+        ("rsc_defaults migration-treshold=1 is-managed=ture", "migration-treshold=1, is-managed=ture"),
+        ("location lost app 5: c", "no effect: lost (c)"),
+        ("primitive off Dummy meta target-role=Stopped", "disabled: off"),
+        ("primitive web systemd:ngnix", "every node: ngnix"),
+    ],
+)
+def test_assumptions_name_suspicious_settings(text: str, expected: str) -> None:
+    added = set(parse_config(BASE + text).list_assumptions()) - set(parse_config(BASE).list_assumptions())
+    assert [expected in line for line in added] == [True]
+
+
+def test_correct_configuration_has_no_remarks() -> None:
+    assert not any("misspelled" in line for line in parse_config(Session("tutorial").cib().text()).list_assumptions())
+
+
+def test_report_names_initial_node() -> None:
+    output = run_check(parse_config(BASE), CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
+    assert "Start: app (b)." in output.text
