@@ -121,6 +121,16 @@ class Dialect(StrEnum):
         return self is Dialect.V2_1
 
     @property
+    def accepts_fence_policy(self) -> bool:
+        """``no-quorum-policy=fence`` is the new name of ``suicide``."""
+        return self is Dialect.V3_0
+
+    @property
+    def has_revised_log_messages(self) -> bool:
+        """The log messages about unresponsive daemons and requested fencing have the wording of Pacemaker 3."""
+        return self is Dialect.V3_0
+
+    @property
     def keeps_last_migration(self) -> bool:
         """The operations of a live migration have entries of their own in the history."""
         return self is Dialect.V3_0

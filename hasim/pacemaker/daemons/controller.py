@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from hashlib import md5
 
-from hasim.cib import Dialect, Element
+from hasim.cib import Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
@@ -147,7 +147,7 @@ def must_self_fence(stage: MutableCluster, node: str) -> bool:
     if controller is None or corosync is None or corosync.quorate or not controller.had_quorum:
         return False
     policy = get_cluster_option(stage, node, "no-quorum-policy", "stop").lower()
-    return policy == "suicide" or (policy == "fence" and stage.dialect is Dialect.V3_0)
+    return policy == "suicide" or (policy == "fence" and stage.dialect.accepts_fence_policy)
 
 
 def track_quorum(stage: MutableCluster, node: str) -> bool:

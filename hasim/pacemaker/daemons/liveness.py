@@ -7,7 +7,6 @@ pacemakerd checks one daemon per second, in turn, and kills one that has failed 
 
 from __future__ import annotations
 
-from hasim.cib import Dialect
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL, kill
@@ -63,7 +62,7 @@ def check_daemon(stage: MutableCluster, event: ScheduledEvent[events.LivenessChe
 def _handle_failed_check(stage: MutableCluster, node: str, role: str, count: int) -> None:
     pid, is_last = get_child_pid(stage, node, role), count >= MAX_ATTEMPTS
     name = f"{daemon_name(stage.dialect, role)}[{pid}]"
-    if stage.dialect is Dialect.V3_0:
+    if stage.dialect.has_revised_log_messages:
         text = f"Subdaemon {name} is unresponsive to IPC after {count} attempt{'s' if count > 1 else ''}"
         end, severity = (" and will now be killed", "crit") if is_last else (" (will recheck later)", "notice")
     else:

@@ -34,7 +34,7 @@ _MEMBERSHIP_REASONS = frozenset(
 def format_fencing_reason(item: FencingDiagnostic, dialect: Dialect) -> Iterator[LogMessage]:
     """Yield the messages that say why a cluster, remote or guest node needs fencing."""
     node, reason = item.node, str(item.reason)
-    if item.reason.kind is ReasonKind.REQUESTED and dialect is not Dialect.V3_0:
+    if item.reason.kind is ReasonKind.REQUESTED and not dialect.has_revised_log_messages:
         reason = "termination was requested"
     launcher, connection = node.launcher, node.connection
     if launcher is not None and not launcher.managed:
