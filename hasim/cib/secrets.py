@@ -45,7 +45,7 @@ _ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
 _SECRET_FORMS: Final = tuple(
     re.compile(pattern)
     for pattern in (
-        r"://[^\s/:@]*+:(?P<bare>[^\s\"']{1,200})@",
+        r"//[^\s/:@]*+:(?P<bare>[^\s\"']{1,200})@",
         r"://(?P<bare>[^\s/:@\"']{16,}+)@",
         r"(?<![^\s\"'=:,(])[\w$#]++/(?P<bare>[^\s\"'/@]++)@(?:\w|//)",  # Oracle: user/password@service
         r"(?<![^\s\"'=,(])[\w.-]++:(?P<bare>[^\s\"'/@:]++)@\w",

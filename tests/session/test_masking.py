@@ -32,6 +32,7 @@ COMMAND_LINES = [
     "isql -U sa -P CANARY",
     "curl -u me:CANARY http://localhost/",
     "curl https://me:CANARY@localhost/",
+    "mount -t cifs //me:CANARY@files/share /mnt",
     "curl 'http://localhost/?token=CANARY'",
     "app me:CANARY@tcp",
     "ldapsearch -w CANARY",
