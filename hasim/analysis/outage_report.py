@@ -213,7 +213,7 @@ def build_report(
         injection_count=trace_search.injection_count,
         depth=trace_search.depth,
         unexpanded=trace_search.unexpanded,
-        max_depth=search.max_depth,
+        max_depth=search.max_depth if trace_search.injection_count or trace_search.unexpanded else 1,
         config_errors=search.config_errors,
         advisories=tuple(advisories.values()),
         inactive_diagnosis=diagnose_inactive(search.initial_world, inactive, lang),

@@ -52,6 +52,8 @@ def _connect_to_dask(address: str) -> Iterator[Executor]:
     with ExitStack() as stack:
         try:
             client = stack.enter_context(Client(address, timeout=DASK_TIMEOUT, set_as_default=False))  # type: ignore[no-untyped-call]
+            if not client.nthreads():
+                print(f"Waiting up to {DASK_TIMEOUT} s for a Dask worker ...", file=sys.stderr)
             client.wait_for_workers(1, timeout=DASK_TIMEOUT)
         except (OSError, ValueError) as error:
             raise CommandError(

@@ -19,6 +19,7 @@ from hasim.pacemaker.agents import ResourceAgent, find_agent, resolve_agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
 from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances, unpack_cached
 from hasim.pacemaker.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.pacemaker.scheduler.resource import Clone
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.world import World
 
@@ -170,7 +171,7 @@ def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int
     if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
         return None
     resources = unpack_cached(known, now, timezone).resources
-    return next((resource.clone_max for resource in resources if resource.id == element.id), None)
+    return next((clone.clone_max for clone in resources if isinstance(clone, Clone) and clone.id == element.id), None)
 
 
 def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:

@@ -74,11 +74,11 @@ def check(folder: Path, text: str, conf: str = "") -> int:
 
 @pytest.fixture
 def network_faults(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Inject only the faults of cables and servers."""
+    """Inject only the faults of node a."""
     monkeypatch.setattr("hasim.analysis.outage_search.iter_minor_faults", lambda world: [])
     monkeypatch.setattr(
         "hasim.analysis.outage_search.iter_major_faults",
-        lambda world: [fault for fault in iter_major_faults(world) if fault.node == "a" and fault.kind != "fails"],
+        lambda world: [fault for fault in iter_major_faults(world) if fault.node == "a"],
     )
 
 
