@@ -94,6 +94,8 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingProblem | None:
     """Return why a target cannot be fenced: no device covers it, none may run, or the last attempt failed."""
     devices = list_configured_devices(stage, node)
+    if not devices:
+        return FencingProblem("disabled", ())
     matching = tuple(device.id for device in devices if can_fence(stage, node, device, target))
     if not matching:
         missing = tuple(device.id for device in devices if device.agent is None)

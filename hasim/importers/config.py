@@ -326,6 +326,8 @@ def parse_config(
         (cib, failed), guessed = pcs_commands.run_script(detected.text, names, settings), ()
         if failed:
             notes.append(_note_skipped_lines("failed", "command", failed))
+        if skipped := pcs_commands.find_skipped_lines(detected.text):
+            notes.append(_note_skipped_lines("dropped", "line", skipped))
     elif detected.format is ConfigFormat.PCS:
         cib, unparsed = pcs_config.parse_pcs_config(detected.text, settings)
         notes.append(ImportNote("shown" if cib.crm_config.children else "part", "pcs config"))

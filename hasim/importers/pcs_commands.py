@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from pathlib import PurePosixPath
 from typing import Final
 
 from hasim.cib import Cib
@@ -68,6 +69,21 @@ _NODE_MENTIONS: Final = (
     re.compile(r"#uname\s+eq\s+(?:string\s+)?([\w.-]+)"),
 )
 """Other places where commands name nodes."""
+_START: Final = rf"(?:^|[;&|])\s*(?:(?:do|then|else)\s+)?(?:{SUDO})?"
+_CHANGE: Final = (
+    r"(?:-f\s*\S+\s+)?(?:resource|stonith|constraint|property|node|tag|configure)\s+"
+    r"(?!status|show|config|list|describe|cleanup|refresh|history|fence|failcount|verify|--)\w"
+)
+_UNREACHED_CHANGE: Final = re.compile(
+    rf"{_START}(?:ssh\s.*\b(?:pcs|crm)|crm|(?!(?:/usr)?/sbin/)\S*/pcs|(?!pcs\s)(?i:[pcs]{{2,4}}|\wpcs|pcs\w|p\ws|pc\w)"
+    rf"|\"?\$\{{?(?P<variable>\w+)\}}?\"?)\s+{_CHANGE}"
+)
+"""A change that does not reach the imported CIB: through ssh or crm, or a misspelled or unknown name for pcs."""
+_INCLUDE: Final = re.compile(
+    rf"{_START}(?:(?:source|\.)\s+(?!/etc/|\S*(?:rc|profile)\b)|(?:bash|sh)\s+(?=\S+\.sh\b)|(?=\./\S+\.sh\b)"
+    r"|cibadmin\s.*(?:-x|--xml-file)[\s=]+)(?P<path>[^\s;]+)"
+)
+"""A command that takes further commands or XML from a file."""
 _FILE: Final = "/root/own.xml"
 _FAILED: Final = "hasim: failed: "
 _STACK_FILE: Final = "/root/stack-commands"
@@ -142,6 +158,21 @@ def find_nodes(text: str) -> tuple[str, ...]:
             if is_host_name(name) and (word == name or word[-1:].isdigit() or "INF" in word):
                 names.setdefault(name)
     return tuple(name for name in names if name not in remote)[:MAX_NODES] or DEFAULT_NODES
+
+
+def find_skipped_lines(script: str) -> tuple[str, ...]:
+    """Return the lines that may change the real configuration, but have no effect in `run_script`."""
+    assigned = {name for name, _ in _VARIABLE.findall(script)}
+    written = {PurePosixPath(path).name for path in re.findall(r"(?:>|\btee\s|\bcluster\s+cib\s)\s*([^\s;>]+)", script)}
+    skipped = []
+    for line in map(str.strip, script.replace("\\\n", " ").split("\n")):
+        code = re.split(r"(?:^|\s)#", line)[0]
+        change, include = _UNREACHED_CHANGE.search(code), _INCLUDE.search(code)
+        if (change and change["variable"] not in assigned) or (
+            include and PurePosixPath(include["path"]).name not in written
+        ):
+            skipped.append(line)
+    return tuple(skipped)
 
 
 def _iter_failures(stderr: str) -> Iterator[str]:

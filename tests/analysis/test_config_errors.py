@@ -118,3 +118,9 @@ def test_correct_configuration_has_no_remarks() -> None:
 def test_report_names_initial_node() -> None:
     output = run_check(parse_config(BASE), CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     assert "Start: app (b)." in output.text
+
+
+def test_disabled_fence_device_is_the_cause() -> None:
+    config = parse_config(BASE.replace("pcmk_delay_max=30", "meta target-role=Stopped"))
+    output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
+    assert "no fence device is enabled" in " ".join(output.text.split())

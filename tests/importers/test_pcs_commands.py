@@ -167,3 +167,30 @@ def test_pcs_commands_run_alone_if_script_loses_cib(line: str) -> None:
 def test_sudo_options_are_accepted(options: str) -> None:
     config = parse_config(f"sudo {options} {VIP}sudo {WEB}")
     assert [element.id for element in config.cib.resources.children] == ["vip", "web"]
+
+
+@pytest.mark.parametrize(
+    ("line", "is_lost"),
+    [
+        ("psc constraint location app avoids b", True),
+        ("ssh a pcs constraint location app avoids b", True),
+        ("for n in a; do ssh root@$n 'sudo pcs resource disable app'; done", True),
+        ("$PCS constraint location app avoids b", True),
+        ("/usr/local/sbin/pcs constraint location app avoids b", True),
+        ("crm configure location away app -inf: b", True),
+        ("source ./constraints.sh", True),
+        ("./constraints.sh", True),
+        ("cibadmin -C -o constraints -x more.xml", True),
+        ("sudo /usr/sbin/pcs constraint location app avoids b", False),
+        ("PCS=pcs\n$PCS constraint location app avoids b", False),
+        ("echo 'pcs resource disable app' > more.sh\nsource ./more.sh", False),
+        ("ssh b pcs resource status", False),
+        ("source ~/.bashrc", False),
+        ("# ssh a pcs resource disable app", False),
+        ("The resource runs on a. Then stop it.", False),
+    ],
+)
+def test_change_without_effect_is_reported(line: str, is_lost: bool) -> None:
+    config = parse_config(f"pcs cluster setup c a b\npcs resource create app ocf:pacemaker:Dummy\n{line}\n")
+    assert [note.ids for note in config.notes if note.key == "dropped"] == [(line,)] * is_lost
+    assert bool(config.list_gaps()) == is_lost
