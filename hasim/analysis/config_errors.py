@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass, field
 from ipaddress import ip_interface
 from typing import Final
 
 from hasim.cib import Cib
+from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
 from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.i18n import translate
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE, SINGLE
+from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
+from hasim.pacemaker.fencing.devices import FenceDevice, read_devices
+from hasim.pacemaker.sbd.state import read_sysconfig
+from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.world import World
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""
 BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
+DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
+"""The parameters that together select one management board; the first two are its host."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,12 +75,42 @@ def find_config_errors(cib: Cib, now: int) -> tuple[ConfigError, ...]:
     for leaf in cluster.leaves():
         if leaf.provider == "heartbeat" and not leaf.removed and leaf.target_role is not Role.STOPPED:
             errors += (error for node in cluster.nodes for error in _check_parameters(leaf, parameters(leaf, node)))
+    errors += _check_fence_targets(read_devices(cib, now), {node.name for node in cluster.nodes})
     return tuple({error.key: error for error in errors}.values())
 
 
 def build_unfenced_error(node: str) -> ConfigError:
     """Return the error for a node that the cluster does not fence after it loses power."""
     return ConfigError(f"node:{node} unfenced", node, frozenset(), "check.error.unfenced")
+
+
+def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:
+    """Return an error if ``stonith-watchdog-timeout`` is shorter than the SBD watchdog timeout of a node."""
+    value = read_configured_timeout(cib).strip()
+    settings = (read_sysconfig(world.machines[node].files) for node in world.nodes)
+    longest = max((parse_duration(item.get("SBD_WATCHDOG_TIMEOUT")) for item in settings), default=0)
+    if value.startswith("-") or not 0 < parse_duration(value) < longest:
+        return ()
+    name, fields = "stonith-watchdog-timeout", {"value": value, "seconds": str(longest // 1000)}
+    return (ConfigError(f"property:{name} short", name, frozenset(), "check.error.watchdog", fields),)
+
+
+def _check_fence_targets(devices: Iterable[FenceDevice], nodes: Set[str]) -> Iterator[ConfigError]:
+    """Yield an error for each node whose power device would switch off another node."""
+    owners: dict[Hashable, str] = {}
+    for device in devices:
+        agent_class = AGENT_CLASSES.get(device.type)
+        if agent_class is None or agent_class.effect is not FenceEffect.POWER:
+            continue
+        address = tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
+        is_board = agent_class.dependency is FenceDependency.BMC and any(address[:2])
+        for node in (name for name in device.hosts or device.aliases if name in nodes):
+            plug = device.aliases.get(node)
+            outlet = (device.id, plug) if plug else (device.type, address) if is_board else node
+            other = plug if plug in nodes else owners.setdefault(outlet, node)
+            if other != node:
+                key, fields = f"resource:{device.id} target={node}", {"node": node, "other": str(other)}
+                yield ConfigError(key, device.id, frozenset({device.id}), "check.error.target", fields)
 
 
 def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[ConfigError]:

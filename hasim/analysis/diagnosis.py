@@ -274,6 +274,9 @@ class TraceDiagnoser:
     def _iter_mitigations(self) -> Iterator[tuple[str, Callable[[World], World | None]]]:
         """Yield candidate changes as (description, function that applies the change to a world)."""
         if self._trace.outcomes[0].verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+            if any(stack.sbd is not None for stack in self._worlds[-2].stacks.values()):
+                stop = partial(run_commands, lines=[("", STOP_WITHOUT_QUORUM)])
+                yield translate("check.prevent.quorum-sbd", self._lang), stop
             if not has_fencing(self._worlds[-2]):
                 yield translate("check.prevent.fencing", self._lang), add_fencing
                 yield translate("check.prevent.fencing-and-quorum", self._lang), add_fencing_and_quorum_policy

@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption, find_advisories
-from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors
+from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors, find_watchdog_errors
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
@@ -118,7 +118,10 @@ class OutageSearch:
         self.max_depth = 1
         self.inactive_members = find_missing_members(session.world, self.services)
         cib = get_current_cib(session.world)
-        self._static_errors = find_config_errors(cib, int(session.world.now)) if cib is not None else ()
+        self._static_errors: tuple[ConfigError, ...] = ()
+        if cib is not None:
+            errors = find_config_errors(cib, int(session.world.now))
+            self._static_errors = (*errors, *find_watchdog_errors(session.world, cib))
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
         self.fault_count = len(self._faults) + len(self._failed_faults)

@@ -15,6 +15,7 @@ from hasim.pacemaker.fencing.devices import (
     list_configured_devices,
     read_devices,
 )
+from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.pacemaker.world import MutableCluster, World
 
 
@@ -95,7 +96,8 @@ def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingP
     """Return why a target cannot be fenced: no device covers it, none may run, or the last attempt failed."""
     devices = list_configured_devices(stage, node)
     if not devices:
-        return FencingProblem("disabled", ())
+        is_watchdog_unused = stage.stacks[node].sbd is not None and not get_watchdog_timeout(stage, node)
+        return FencingProblem("no-watchdog-timeout" if is_watchdog_unused else "disabled")
     matching = tuple(device.id for device in devices if can_fence(stage, node, device, target))
     if not matching:
         missing = tuple(device.id for device in devices if device.agent is None)

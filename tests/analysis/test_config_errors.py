@@ -124,3 +124,34 @@ def test_disabled_fence_device_is_the_cause() -> None:
     config = parse_config(BASE.replace("pcmk_delay_max=30", "meta target-role=Stopped"))
     output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     assert "no fence device is enabled" in " ".join(output.text.split())
+
+
+@pytest.mark.parametrize(
+    ("devices", "count"),
+    [
+        (['fence_vmware_rest params ip=h pcmk_host_map="a:b;b:a"'], 2),
+        (['fence_vmware_rest params ip=h pcmk_host_map="a:a;b:b"'], 0),
+        (['fence_apc params ip=h pcmk_host_map="a:1;b:1"'], 1),
+        (['fence_apc params ip=h pcmk_host_list="a b"'], 0),
+        (["fence_apc params ip=h pcmk_host_map=a:1", "fence_apc params ip=i pcmk_host_map=b:1"], 0),
+        (["fence_ipmilan params ip=h pcmk_host_list=a", "fence_ipmilan params ip=h pcmk_host_list=b"], 1),
+        (["fence_ipmilan params ip=h pcmk_host_list=a", "fence_ipmilan params ip=h ipport=6 pcmk_host_list=b"], 0),
+    ],
+)
+def test_fence_device_must_not_target_another_node(devices: list[str], count: int) -> None:
+    text = BASE + "".join(f"primitive f{number} stonith:{device}\n" for number, device in enumerate(devices))
+    assert len(find_config_errors(parse_config(text).cib, 0)) == count
+
+
+@pytest.mark.parametrize(
+    ("setting", "expected"),
+    [("10", "shorter than SBD_WATCHDOG_TIMEOUT (30 s)"), ("0", "SBD alone needs stonith-watchdog-timeout")],
+)
+def test_watchdog_timeout_is_the_cause(setting: str, expected: str) -> None:
+    config = parse_config(
+        "pcs cluster setup c b a c\npcs stonith sbd enable SBD_WATCHDOG_TIMEOUT=30\n"
+        f"pcs property set stonith-watchdog-timeout={setting} --force\n"
+        "pcs resource create app ocf:pacemaker:Dummy\npcs constraint location app prefers b=100\n"
+    )
+    output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
+    assert expected in " ".join(output.text.split())
