@@ -84,6 +84,8 @@ def test_script_snapshot(snapshot: DigestFile) -> None:
         ("#!/usr/bin/python3\nprint(1)", "python3"),
         ("#!/usr/bin/env perl\nprint 1", "perl"),
         ("echo $RANDOM", "$RANDOM"),
+        ("SECONDS=0; sleep 1; echo $SECONDS", "$SECONDS"),
+        ("SECONDS=0; sleep 1; echo $((SECONDS + 1))", "$SECONDS"),
         ("f() { local a=(1 2); }", "arrays"),
         ("cat < <(echo)", "process substitution"),
         ("case a in a) echo ;& b) echo ;; esac", ";&"),

@@ -181,7 +181,7 @@ class WordExpander:
             return state.cwd
         if name == "OLDPWD":
             return state.previous or None
-        if name in _DYNAMIC_VARIABLES and name not in state.variables:
+        if name in _DYNAMIC_VARIABLES:  # Bash keeps computing them after an assignment.
             raise UnsupportedSyntaxError(f"the shell variable ${name}")
         return state.variables.get(name)
 
