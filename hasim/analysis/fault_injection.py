@@ -12,7 +12,7 @@ from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.state_key import compute_state_key
 from hasim.linux.fast_replace import replace
 from hasim.pacemaker import events
-from hasim.pacemaker.cluster_status import get_current_cib, unpack_cached
+from hasim.pacemaker.cluster_status import get_current_cib, read_status, unpack_cached
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.records import (
     FenceFailureRecord,
@@ -187,14 +187,39 @@ def inject_disturbance(world: World, event: Disturbance, services: Sequence[Serv
     is_partition = event.kind in ("cut", "site-cut")
     if result is None or not is_partition or not _has_activity(result.world, (FenceSuccessRecord,), world.time):
         return result
-    dc = next((stack.controller.dc for stack in world.stacks.values() if stack.controller is not None), "")
-    election = _inject_once(world, Disturbance("killed", dc, daemon_name(world.dialect, "controld")), services)
-    alternative = (
-        _inject_once(election.world, event, services) if election is not None and not election.outages else None
-    )
+    election = _elect_other_dc(world, services)
+    alternative = _inject_once(election.world, event, services) if election is not None else None
     if election is None or alternative is None or _measure_impact(alternative) <= _measure_impact(result):
         return result
     return replace(alternative, inputs=(*election.inputs, *alternative.inputs))
+
+
+def _elect_other_dc(world: World, services: Sequence[Service]) -> InjectionResult | None:
+    """Move the DC role to another node without leaving a second fault behind; None if that is impossible.
+
+    A restarted controller loses its node's transient attributes, such as promotion scores. Most agents set them again
+    in their next monitor; the others need a reboot.
+    """
+    dc = next((stack.controller.dc for stack in world.stacks.values() if stack.controller is not None), "")
+    expected = _list_attribute_names(world, dc)
+    for event in (Disturbance("killed", dc, daemon_name(world.dialect, "controld")), Disturbance("reboot", dc)):
+        election = _inject_once(world, event, services)
+        if election is None or election.outages:
+            continue
+        sandbox = Sandbox(election.world)
+        if not expected <= _list_attribute_names(sandbox.world, dc):
+            due = _find_last_pending_monitor(sandbox.world, sandbox.world.time + 1)
+            sandbox.apply({"wait": max(due - sandbox.world.time, 0) / 1000})
+            sandbox.settle()
+        if expected <= _list_attribute_names(sandbox.world, dc):
+            return replace(election, world=sandbox.world, inputs=(*election.inputs, *sandbox.inputs))
+    return None
+
+
+def _list_attribute_names(world: World, node: str) -> set[str]:
+    """Return the names of a node's transient attributes, except for those about failures."""
+    status = read_status(world, node)
+    return set(status.attributes.get(node, ())) if status is not None else set()
 
 
 def _measure_impact(result: InjectionResult) -> tuple[int, int]:

@@ -16,6 +16,7 @@ from hasim import Session
 from hasim.analysis import Disturbance, FaultTrace, OutageSearch, ServiceVerdict, Verdict, state_space
 from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
+from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import iter_major_faults
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.state_space import StateSpace
@@ -169,6 +170,20 @@ def test_instance_of_a_unique_clone_can_be_broken() -> None:
 def test_clone_is_active_twice_in_an_unfenced_partition(meta: str, twice: bool) -> None:
     search = search_single_faults(Session.from_config(f"{UNFENCED}{APP}clone apps app meta {meta}\n"))
     assert ("cut:a:b apps=twice" in search.assess().failures) == twice
+
+
+@pytest.mark.parametrize("agent", ["ocf:pacemaker:Stateful", "ocf:linbit:drbd"])
+def test_other_winner_of_a_fence_race_keeps_its_promotion_score(agent: str) -> None:
+    search = OutageSearch(
+        Session.from_config(
+            "node a\nnode b\nprimitive st stonith:fence_apc params ip=10.0.0.9 pcmk_delay_max=30\n"
+            f"primitive db {agent} op monitor interval=10 role=Promoted op monitor interval=11 role=Unpromoted\n"
+            "clone dbs db meta promotable=true\nrsc_defaults resource-stickiness=100\n"
+        )
+    )
+    result = inject_disturbance(search.initial_world, Disturbance("cut", "a", "b"), search.services)
+    assert result is not None
+    assert not result.outages
 
 
 def test_forecast_difference_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
