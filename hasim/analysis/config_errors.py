@@ -17,14 +17,17 @@ from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceDependency, Fenc
 from hasim.pacemaker.fencing.devices import FenceDevice, read_devices
 from hasim.pacemaker.sbd.state import read_sysconfig
 from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
+from hasim.pacemaker.scheduler.constraint_targets import resolve
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.resource_attributes import parameters
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.working_set import WorkingSet
 from hasim.pacemaker.world import World
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""
+ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
 BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
 DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
 """The parameters that together select one management board; the first two are its host."""
@@ -75,6 +78,8 @@ def find_config_errors(cib: Cib, now: int) -> tuple[ConfigError, ...]:
     for leaf in cluster.leaves():
         if leaf.provider == "heartbeat" and not leaf.removed and leaf.target_role is not Role.STOPPED:
             errors += (error for node in cluster.nodes for error in _check_parameters(leaf, parameters(leaf, node)))
+    errors += _check_duplicate_addresses(cluster.leaves())
+    errors += _check_drbd_colocation(cluster)
     errors += _check_fence_targets(read_devices(cib, now), {node.name for node in cluster.nodes})
     return tuple({error.key: error for error in errors}.values())
 
@@ -93,6 +98,35 @@ def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:
         return ()
     name, fields = "stonith-watchdog-timeout", {"value": value, "seconds": str(longest // 1000)}
     return (ConfigError(f"property:{name} short", name, frozenset(), "check.error.watchdog", fields),)
+
+
+def _check_duplicate_addresses(leaves: Iterable[Primitive]) -> Iterator[ConfigError]:
+    """Yield an error for each resource whose address another resource holds on a different node."""
+    owners: dict[str, Primitive] = {}
+    for leaf in leaves:
+        values = parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
+        if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
+            continue
+        owner = owners.setdefault(values["ip"], leaf)
+        if set(owner.active_on) != set(leaf.active_on):
+            name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
+            related = frozenset({leaf.top.id, owner.top.id})
+            yield ConfigError(f"resource:{name} duplicate", name, related, "check.error.duplicate", fields)
+
+
+def _check_drbd_colocation(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each mount of a DRBD device if no colocation names any DRBD resource."""
+    leaves = [leaf for leaf in cluster.leaves() if not leaf.removed and leaf.target_role is not Role.STOPPED]
+    replicas = {leaf.top.id for leaf in leaves if leaf.type == "drbd" and leaf.top.promotable}
+    elements = (item for constraint in cluster.cib.constraints.all("rsc_colocation") for item in constraint.walk())
+    names = {item.get(name) or "" for item in elements for name in ("rsc", "with-rsc", "id")}
+    if not replicas or any(resource.top.id in replicas for name in names for resource in resolve(cluster, name)):
+        return
+    for leaf in leaves:
+        is_mount = leaf.type == "Filesystem" and not isinstance(leaf.top, Clone)
+        if is_mount and parameters(leaf).get("device", "").startswith("/dev/drbd"):
+            name = leaf.configured_id
+            yield ConfigError(f"resource:{name} colocation", name, frozenset({leaf.top.id}), "check.error.drbd")
 
 
 def _check_fence_targets(devices: Iterable[FenceDevice], nodes: Set[str]) -> Iterator[ConfigError]:
@@ -116,7 +150,7 @@ def _check_fence_targets(devices: Iterable[FenceDevice], nodes: Set[str]) -> Ite
 def _check_parameters(leaf: Primitive, values: Mapping[str, str]) -> Iterator[ConfigError]:
     """Yield errors for parameters that the real agent rejects, but its stub accepts."""
     name, related = leaf.configured_id, frozenset({leaf.top.id})
-    if leaf.type in ("IPaddr", "IPaddr2") and values.get("ip"):
+    if leaf.type in ADDRESS_TYPES and values.get("ip"):
         address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
         try:
             ip_interface(address)

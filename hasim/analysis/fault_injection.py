@@ -147,7 +147,8 @@ class InjectionResult:
             return False
         cluster = unpack_cached(cib, int(self.world.now), self.world.timezone)
         is_unclean = any(node.unclean for node in cluster.nodes if node.name == self.event.node)
-        return is_unclean and cluster.options.fencing_enabled
+        # In maintenance mode, the loss of an active node is reported with that cause.
+        return is_unclean and cluster.options.fencing_enabled and not cluster.options.maintenance_mode
 
 
 class DowntimeMeter:

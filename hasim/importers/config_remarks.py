@@ -54,12 +54,18 @@ def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
 
 
 def list_remarks(cib: Cib, lang: str) -> list[str]:
-    """Describe disabled fencing, disabled resources, and settings that Pacemaker ignores because of a typing error."""
+    """Describe disabled fencing, offline nodes, disabled resources, and likely typing errors."""
     cluster = unpack_cluster(cib, read_timestamp(cib))
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed)
     nodes = {node.name for node in cluster.nodes}
     locations = (item for item in cib.constraints.all("rsc_location") if item.get("node"))
+    members = [node for node in cluster.nodes if not node.is_remote]
+    offline = [node.name for node in members if not node.online or node.pending or node.unclean]
+    devices = {item.id for item in list_primitives(cib)} | {"watchdog"}
+    levels = (item.get("devices") or "" for item in cib.configuration.walk() if item.tag == "fencing-level")
     groups = {
+        "offline": offline if len(offline) < len(members) else [],
+        "unknown-device": [name for text in levels for name in re.findall(r"[^,\s]+", text) if name not in devices],
         "disabled": [leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED],
         "misspelled": [str(use) for use in iter_setting_uses(cib.configuration) if _is_misspelled(use)],
         "unknown-node": [f"{item.id} ({item.get('node')})" for item in locations if item.get("node") not in nodes],

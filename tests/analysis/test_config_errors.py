@@ -9,6 +9,7 @@ from hasim.analysis import Disturbance, OutageSearch, Verdict
 from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.analysis.config_diff.report import run_comparison
 from hasim.analysis.config_errors import find_config_errors
+from hasim.analysis.fault_injection import inject_disturbance
 from hasim.importers import parse_config
 
 BASE = """\
@@ -17,6 +18,11 @@ node 2: b
 primitive power stonith:fence_aws params region=x pcmk_host_map="a:i-1;b:i-2" pcmk_delay_max=30
 primitive app Dummy op monitor interval=10
 location home app 100: b
+"""
+DRBD = """\
+primitive disk ocf:linbit:drbd params drbd_resource=r0
+ms disks disk
+primitive fs Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs
 """
 MOUNT = "primitive fs Filesystem params directory=/srv {}\nclone mounts fs"
 
@@ -69,9 +75,12 @@ def test_comparison_fails_for_new_error_only() -> None:
         (MOUNT.format("device=/dev/sdb fstype=gfs2"), False),
         (MOUNT.format("device=/dev/sr0 fstype=iso9660 options=ro"), False),
         (MOUNT.format("device=nas:/export fstype=nfs"), False),
+        (DRBD, True),
+        (DRBD + "colocation together inf: fs disks:Master", False),
+        (DRBD + "colocation together inf: app fs disks:Master", False),
     ],
 )
-def test_parameters_that_real_agent_rejects(text: str, is_error: bool) -> None:
+def test_errors_that_need_no_simulation(text: str, is_error: bool) -> None:
     errors = find_config_errors(parse_config(BASE + text).cib, 0)
     assert len(errors) == is_error
     assert all(error.subject in error.describe(lang) for error in errors for lang in ("en", "ja"))
@@ -101,6 +110,7 @@ def test_misspelled_agent_is_a_gap(agent: str, suggestion: str) -> None:
         ("property stonith-enabld=false", "ignores them: stonith-enabld=false"),
         ("property no-quorum-policy=ignor", "ignores them: no-quorum-policy=ignor"),
         ("rsc_defaults migration-treshold=1 is-managed=ture", "migration-treshold=1, is-managed=ture"),
+        ("fencing_topology a: power powr", "do not exist: powr"),
         ("location lost app 5: c", "no effect: lost (c)"),
         ("primitive off Dummy meta target-role=Stopped", "disabled: off"),
         ("primitive web systemd:ngnix", "every node: ngnix"),
@@ -155,3 +165,33 @@ def test_watchdog_timeout_is_the_cause(setting: str, expected: str) -> None:
     )
     output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
     assert expected in " ".join(output.text.split())
+
+
+def test_disabling_a_service_is_worse() -> None:
+    old, new = (parse_config(f"{BASE}primitive db Dummy meta target-role={role}") for role in ("Started", "Stopped"))
+    output = run_comparison(old, new, CheckOptions(), lambda done, total: None)
+    assert output.result.verdict is Verdict.FAIL
+    assert "Only in the old" not in output.text
+
+
+def test_duplicate_address_is_an_error() -> None:
+    text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5\nlocation at-{n} {n}ip inf: {n}\n" for n in "ab")
+    search = OutageSearch(parse_config(BASE + text).create_session())
+    assert [error.key for error in search.config_errors] == ["resource:bip duplicate"]
+
+
+def test_offline_node_is_named() -> None:
+    session = parse_config(BASE).create_session()
+    session.run("a", "systemctl stop pacemaker")
+    session.settle()
+    assert "already offline in this CIB: a" in parse_config(session.run("b", "cibadmin -Q").stdout).list_assumptions()
+
+
+def test_either_winner_of_fence_race_promotes() -> None:
+    monitors = "op monitor interval=10 role=Master op monitor interval=11 role=Slave"
+    search = OutageSearch(
+        parse_config(f"{BASE}primitive db ocf:pacemaker:Stateful {monitors}\nms dbs db").create_session()
+    )
+    result = inject_disturbance(search.initial_world, Disturbance("cut", "a", "b"), search.services)
+    assert result is not None
+    assert result.outages == ()

@@ -13,7 +13,7 @@ from typing import Final, Protocol
 
 from hasim.analysis.avoidable_interruptions import cycle_standby
 from hasim.analysis.config_errors import ConfigError, build_unfenced_error, find_config_errors
-from hasim.analysis.failover_table import build_static_table
+from hasim.analysis.failover_table import build_static_table, map_service_primitives
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
 from hasim.analysis.outage_search import OutageSearch
@@ -23,7 +23,7 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
 from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind
+from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind, find_stopped_ids
 from hasim.pacemaker.world import World
 from hasim.session.inputs import SessionInput, WaitAction
 from hasim.session.steps import Step, run_step
@@ -87,7 +87,8 @@ class SimulatedEvaluator:
         start = self._start = self.search.initial_world
         self.nodes = tuple(self.search.nodes)
         self.services = tuple(service.name for service in self.search.services)
-        self.inactive = self.search.inactive
+        stopped = find_stopped_ids(config.cib, read_timestamp(config.cib)) - {*self.services}
+        self.inactive = (*self.search.inactive, *(name for name in map_service_primitives(config) if name in stopped))
         served = ServiceMonitor(self.search.services).assess(start.machines, start.network)
         self.homes: Mapping[str, str] = {
             name: state.by[0] for name, state in zip(self.services, served, strict=True) if len(state.by) == 1
