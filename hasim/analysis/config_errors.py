@@ -15,6 +15,7 @@ from hasim.i18n import translate
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE, SINGLE
 from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
 from hasim.pacemaker.fencing.devices import FenceDevice, read_devices
+from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.sbd.state import read_sysconfig
 from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
 from hasim.pacemaker.scheduler.constraint_targets import resolve
@@ -90,13 +91,17 @@ def build_unfenced_error(node: str) -> ConfigError:
 
 
 def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:
-    """Return an error if ``stonith-watchdog-timeout`` is shorter than the SBD watchdog timeout of a node."""
-    value = read_configured_timeout(cib).strip()
+    """Return an error if ``stonith-watchdog-timeout`` is shorter than the SBD timeout, or unset with SBD alone."""
+    name, value = "stonith-watchdog-timeout", read_configured_timeout(cib).strip()
+    if value in ("", "0", "0s") and len(world.nodes) > 1 and all(world.stacks[node].sbd for node in world.nodes):
+        has_device = any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
+        if not has_device and unpack_cluster(cib, int(world.now)).options.fencing_enabled:
+            return (ConfigError(f"property:{name} unset", name, frozenset(), "check.error.watchdog.unset"),)
     settings = (read_sysconfig(world.machines[node].files) for node in world.nodes)
     longest = max((parse_duration(item.get("SBD_WATCHDOG_TIMEOUT")) for item in settings), default=0)
     if value.startswith("-") or not 0 < parse_duration(value) < longest:
         return ()
-    name, fields = "stonith-watchdog-timeout", {"value": value, "seconds": str(longest // 1000)}
+    fields = {"value": value, "seconds": str(longest // 1000)}
     return (ConfigError(f"property:{name} short", name, frozenset(), "check.error.watchdog", fields),)
 
 

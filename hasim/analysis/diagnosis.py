@@ -19,13 +19,17 @@ from hasim.explain.live_cluster import explain_subject
 from hasim.explain.resource import explain_resource
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
+from hasim.importers.missing_constraints import iter_unconstrained
 from hasim.linux.shell_quoting import quote_command
 from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.agents.storage_prerequisites import read_prerequisites
 from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, read_statuses
 from hasim.pacemaker.corosync.conf import PATH
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.records import FenceSuccessRecord
+from hasim.pacemaker.sbd.state import PATH as SBD_PATH
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.service_availability import Service, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
@@ -33,6 +37,9 @@ from hasim.session.scenarios.header_validation import GATEWAY, QNETD_ADDRESS
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
+QDEVICE_SYNC_SECONDS: Final = 30
+QDEVICE_WATCHDOG_SECONDS: Final = 35
+"""A watchdog timeout above the default ``sync_timeout`` of a quorum device, as diskless SBD requires."""
 QUORUM_DEVICE: Final = f"""\
 quorum {{
         provider: corosync_votequorum
@@ -81,11 +88,15 @@ def add_ping_constraints(world: World, services: Sequence[str]) -> World | None:
 
 
 def add_quorum_device(world: World) -> World | None:
-    """Add a quorum device. Return None unless the cluster is running on all nodes."""
+    """Add a quorum device, and slow down diskless SBD for it. Return None unless the cluster runs on all nodes."""
     if len(read_statuses(world)) < len(world.nodes):
         return None
     files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
     sandbox = Sandbox(world)
+    if _has_fast_watchdog(world):
+        sandbox.run(world.nodes[0], f"crm_attribute -n stonith-watchdog-timeout -v {2 * QDEVICE_WATCHDOG_SECONDS}")
+        for name in world.nodes:
+            sandbox.run(name, f"echo SBD_WATCHDOG_TIMEOUT={QDEVICE_WATCHDOG_SECONDS} >> {SBD_PATH}")
     succeeded = sandbox.apply(
         *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
         *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
@@ -93,6 +104,12 @@ def add_quorum_device(world: World) -> World | None:
         {"settle": True},
     )
     return sandbox.world if succeeded else None
+
+
+def _has_fast_watchdog(world: World) -> bool:
+    """Return whether SBD runs without a disk, and with a watchdog timeout that is too short for a quorum device."""
+    daemons = (stack.sbd for stack in world.stacks.values() if stack.sbd is not None)
+    return any(not sbd.settings.devices and sbd.timeout < 1000 * QDEVICE_SYNC_SECONDS for sbd in daemons)
 
 
 def force_command(line: str) -> str:
@@ -154,6 +171,8 @@ def diagnose_inactive(world: World, names: Sequence[str], lang: str) -> Diagnosi
         return Diagnosis()
     if not explanation.is_problem:
         return Diagnosis(_explain_unnoticed(explanation, world, lang))
+    if cause := _explain_missing_constraint(explanation, world, lang):
+        return Diagnosis(cause)  # A cleanup would help only until the next start.
     wanted = {names[0], *(service.name for service in find_services(world))}
     for description, lines in _iter_remedies(explanation, lang):
         repaired = run_commands(world, lines)
@@ -193,7 +212,7 @@ class TraceDiagnoser:
         if self._explanation is None:
             return translate("check.why.nobody", lang)
         if self._explanation.is_problem:
-            return self._explanation.cause
+            return _explain_missing_constraint(self._explanation, world, lang) or self._explanation.cause
         if outcome.verdict is ServiceVerdict.FLAPPING:
             return translate("check.why.restart-loop", lang, resource=outcome.service)
         return _explain_unnoticed(self._explanation, world, lang)
@@ -298,7 +317,9 @@ class TraceDiagnoser:
             )
             yield description, partial(run_commands, lines=[("", force_command(line))])
         if any(not status.quorate for status in read_statuses(self._worlds[-1]).values()):
-            yield translate("check.prevent.quorum-device", self._lang), add_quorum_device
+            key = "check.prevent.quorum-device" + (".sbd" if _has_fast_watchdog(self._worlds[-2]) else "")
+            seconds = QDEVICE_WATCHDOG_SECONDS
+            yield translate(key, self._lang, watchdog=seconds, timeout=2 * seconds), add_quorum_device
         for description, lines in (
             _iter_remedies(self._explanation, self._lang) if self._explanation is not None else ()
         ):
@@ -315,6 +336,26 @@ def _explain_resource(world: World, name: str, lang: str) -> Explanation:
     hidden = {node: replace(stack, cib=None) for node, stack in world.stacks.items() if node in cut_off}
     facts = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
     return explain_resource(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
+
+
+def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:
+    """Extend the cause if a start failed for lack of storage to which no constraint ties it; otherwise return ""."""
+    failed = {cause.fields["resource"] for cause in explanation.causes if cause.key == "start-failed"}
+    if not failed or (cib := get_current_cib(world)) is None:
+        return ""
+    cluster = unpack_cluster(cib, int(world.now))
+    prerequisites = read_prerequisites(cib.configuration)
+    failed &= {
+        failure.resource.name
+        for failure in cluster.failures
+        for prerequisite in prerequisites.get(failure.resource.configured_id, ())
+        if failure.operation.exit_reason == prerequisite.missing.reason
+    }
+    for tag, key in (("rsc_order", "check.why.no-order"), ("rsc_colocation", "check.why.no-colocation")):
+        for resource, storage in iter_unconstrained(cluster, tag):
+            if resource in failed:
+                return translate(key, lang, cause=explanation.cause, resource=resource, storage=storage)
+    return ""
 
 
 def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str:
@@ -339,4 +380,9 @@ def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -
     if not isolated:
         return translate("check.why.twice" if has_fencing(world) else "check.why.twice.unfenced", lang, nodes=names)
     key = "check.why.unfenced" if not has_fencing(world) else "check.why.blind"
+    cib = get_current_cib(world)
+    if cib is not None and not has_fencing(world) and all(world.stacks[node].sbd is not None for node in isolated):
+        options = unpack_cluster(cib, int(world.now)).options
+        if options.fencing_enabled and options.no_quorum_policy == "ignore":
+            key = "check.why.sbd-ignore"
     return translate(key, lang, nodes=names, blind=format_list(list(dict.fromkeys(isolated)), lang))

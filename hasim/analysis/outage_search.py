@@ -119,9 +119,10 @@ class OutageSearch:
         self.inactive_members = find_missing_members(session.world, self.services)
         cib = get_current_cib(session.world)
         self._static_errors: tuple[ConfigError, ...] = ()
+        self._watchdog_errors = find_watchdog_errors(session.world, cib) if cib is not None else ()
         if cib is not None:
             errors = find_config_errors(cib, int(session.world.now))
-            self._static_errors = (*errors, *find_watchdog_errors(session.world, cib))
+            self._static_errors = (*errors, *self._watchdog_errors)
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
         self.fault_count = len(self._faults) + len(self._failed_faults)
@@ -136,6 +137,8 @@ class OutageSearch:
     @property
     def config_errors(self) -> tuple[ConfigError, ...]:
         """Impossible roles, invalid parameters and unfenced nodes found so far. Each has ``describe(lang)``."""
+        if self._watchdog_errors:  # They already explain why no node is fenced.
+            return self._static_errors
         unfenced = (event.node for event, summary in self._single_faults.items() if summary.hides_failed_fencing)
         return (*self._static_errors, *map(build_unfenced_error, unfenced if self.services else ()))
 
@@ -240,6 +243,8 @@ class OutageSearch:
     def _unexplained_differences(self) -> list[ForecastDifference]:
         header = self.session.header
         if self.session.scenario != "own" or not header.get("cib"):
+            return []
+        if self._watchdog_errors and not self.services:  # Pacemaker has shut down, for a known reason.
             return []
         comparison = ForecastComparison(Cib.parse(header["cib"]), self.session.scenario_world)
         return [difference for difference in comparison.differences if not difference.explained]

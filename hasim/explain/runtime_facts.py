@@ -8,12 +8,14 @@ from dataclasses import dataclass, field
 from hasim.cib import Cib
 from hasim.pacemaker.agents.node_attributes import find_external_attributes, list_resource_stubs
 from hasim.pacemaker.cluster_status import get_node_cib, read_status, read_statuses
+from hasim.pacemaker.corosync.votequorum import has_tie_breaker
 from hasim.pacemaker.fencing.devices import (
     FenceDevice,
     can_fence,
     list_capable_devices,
     list_configured_devices,
     read_devices,
+    read_topology,
 )
 from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.pacemaker.world import MutableCluster, World
@@ -28,6 +30,8 @@ class QuorumVotes:
     waiting: bool = False
     two_node: bool = False
     missing: tuple[str, ...] = ()
+    is_tie: bool = False
+    """Whether exactly half of the votes are present, so that ``auto_tie_breaker`` decides."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +93,8 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
     if corosync is None:
         return None
     missing = tuple(name for name in world.nodes if name not in corosync.members)
-    return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing)
+    is_tie = has_tie_breaker(corosync.conf) and 2 * corosync.total == corosync.expected
+    return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing, is_tie)
 
 
 def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingProblem | None:
@@ -106,6 +111,10 @@ def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingP
             if missing
             else FencingProblem("unknown", tuple(device.id for device in devices))
         )
+    usable = {*matching, "watchdog"}  # The fencer provides the watchdog device itself.
+    unusable = [[name for name in level if name not in usable] for level in read_topology(stage, node, target).values()]
+    if unusable and all(unusable):
+        return FencingProblem("level", tuple(dict.fromkeys(name for level in unusable for name in level)))
     if not any(
         list_capable_devices(stage, node, target) for node in stage.nodes if stage.stacks[node].fencer is not None
     ):

@@ -11,7 +11,9 @@ from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cib.value_parsing import parse_boolean
 from hasim.i18n import translate
+from hasim.importers.missing_constraints import iter_unconstrained
 from hasim.pacemaker.agents import list_agents
+from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_published_attributes
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
@@ -54,7 +56,7 @@ def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
 
 
 def list_remarks(cib: Cib, lang: str) -> list[str]:
-    """Describe disabled fencing, offline nodes, disabled resources, and likely typing errors."""
+    """Describe disabled fencing, offline nodes, disabled resources, likely typing errors and missing constraints."""
     cluster = unpack_cluster(cib, read_timestamp(cib))
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed)
     nodes = {node.name for node in cluster.nodes}
@@ -69,6 +71,9 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
         "disabled": [leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED],
         "misspelled": [str(use) for use in iter_setting_uses(cib.configuration) if _is_misspelled(use)],
         "unknown-node": [f"{item.id} ({item.get('node')})" for item in locations if item.get("node") not in nodes],
+        "attribute": [f"{name} ({similar}?)" for name, similar in _iter_misspelled_attributes(cib)],
+        "no-order": [f"{name} ({storage})" for name, storage in iter_unconstrained(cluster, "rsc_order")],
+        "no-colocation": [f"{name} ({storage})" for name, storage in iter_unconstrained(cluster, "rsc_colocation")],
     }
     remarks = [] if cluster.options.fencing_enabled else [translate("check.assumption.unfenced", lang)]
     return remarks + [
@@ -83,6 +88,15 @@ def abbreviate_names(names: list[str], lang: str) -> str:
     distinct = list(dict.fromkeys(names))
     listed, more = ", ".join(distinct[:MAX_NAMES]), len(distinct) - MAX_NAMES
     return f"{listed} {translate('own.more', lang, count=more)}" if more > 0 else listed
+
+
+def _iter_misspelled_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
+    """Yield (name, suggestion) for each node attribute that rules test, nothing sets, and that resembles a set one."""
+    defined = {attribute.name for attribute in iter_published_attributes(cib)}
+    defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
+    recorded = {pair.get("name") for pair in cib.status.walk() if pair.tag == "nvpair"}
+    for name in sorted(find_external_attributes(cib) - recorded):
+        yield from ((name, similar) for similar in get_close_matches(name, defined, 1, MIN_SIMILARITY))
 
 
 def _is_misspelled(use: SettingUse) -> bool:

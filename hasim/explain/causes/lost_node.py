@@ -30,7 +30,7 @@ class LostNodeCauseBuilder:
         votes = self.facts.votes
         if votes is not None:
             fields |= {"present": str(votes.present), "expected": str(votes.expected)}
-            key = "no-quorum-votes"
+            key = "no-quorum-tie" if votes.is_tie else "no-quorum-votes"
             if votes.waiting:
                 key = "no-quorum-two-node" if votes.two_node else "no-quorum-waiting"
         return Cause(
