@@ -28,6 +28,7 @@ from hasim.pacemaker.world import World
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""
+UNFENCED_MESSAGE: Final = "check.error.unfenced"
 ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
 BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
 DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
@@ -81,13 +82,14 @@ def find_config_errors(cib: Cib, now: int) -> tuple[ConfigError, ...]:
             errors += (error for node in cluster.nodes for error in _check_parameters(leaf, parameters(leaf, node)))
     errors += _check_duplicate_addresses(cluster.leaves())
     errors += _check_drbd_colocation(cluster)
-    errors += _check_fence_targets(read_devices(cib, now), {node.name for node in cluster.nodes})
+    members = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
+    errors += _check_fence_targets(read_devices(cib, now), members)
     return tuple({error.key: error for error in errors}.values())
 
 
 def build_unfenced_error(node: str) -> ConfigError:
     """Return the error for a node that the cluster does not fence after it loses power."""
-    return ConfigError(f"node:{node} unfenced", node, frozenset(), "check.error.unfenced")
+    return ConfigError(f"node:{node} unfenced", node, frozenset(), UNFENCED_MESSAGE)
 
 
 def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:

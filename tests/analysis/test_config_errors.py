@@ -55,7 +55,7 @@ def test_comparison_fails_for_new_error_only() -> None:
     good, bad = parse_config(BASE), parse_config(BASE.replace("a:i-1", "aa:i-1"))
     output = run_comparison(good, bad, CheckOptions(), lambda done, total: None)
     assert "node:a unfenced" in output.result.failures
-    assert "a is not fenced" in output.text
+    assert "does not fence a after" in output.text
     assert run_comparison(bad, bad, CheckOptions(), lambda done, total: None).result.verdict is Verdict.PASS
 
 
@@ -75,6 +75,7 @@ def test_comparison_fails_for_new_error_only() -> None:
         (MOUNT.format("device=/dev/sdb fstype=gfs2"), False),
         (MOUNT.format("device=/dev/sr0 fstype=iso9660 options=ro"), False),
         (MOUNT.format("device=nas:/export fstype=nfs"), False),
+        ("primitive far ocf:pacemaker:remote\nprimitive vm stonith:fence_xvm params pcmk_host_map=far:a", False),
         (DRBD, True),
         (DRBD + "colocation together inf: fs disks:Master", False),
         (DRBD + "colocation together inf: app fs disks:Master", False),
@@ -133,7 +134,8 @@ def test_report_names_initial_node() -> None:
 def test_disabled_fence_device_is_the_cause() -> None:
     config = parse_config(BASE.replace("pcmk_delay_max=30", "meta target-role=Stopped"))
     output = run_check(config, CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
-    assert "no fence device is enabled" in " ".join(output.text.split())
+    text = " ".join(output.text.split())
+    assert text.index("no fence device is enabled") < text.index("does not fence a after")
 
 
 @pytest.mark.parametrize(

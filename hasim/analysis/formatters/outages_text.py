@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Final
 
+from hasim.analysis.config_errors import UNFENCED_MESSAGE
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.formatters.fault_matrix import format_fault_matrix
 from hasim.analysis.formatters.terminal import format_item, format_table, wrap_text
@@ -61,7 +63,8 @@ def _format_bullets(items: Sequence[str]) -> list[str]:
 
 def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[tuple[list[str], list[str]]]:
     """Yield the paragraphs and saved files of each root cause. Advisories precede outages that need several events."""
-    yield from (([error.describe(lang)], []) for error in report.config_errors)
+    unfenced = [error for error in report.config_errors if error.message == UNFENCED_MESSAGE]
+    yield from (([error.describe(lang)], []) for error in report.config_errors if error not in unfenced)
     if report.inactive:
         diagnosis = report.inactive_diagnosis
         parts = (("check.why", diagnosis.cause), ("check.helps", diagnosis.prevention))
@@ -69,6 +72,9 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
         yield [summary, *(translate(key, lang, words=text) for key, text in parts if text)], []
     leaders = [entry for entry in report.findings if not entry.grouped_under]
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if entry.finding.is_single_fault)
+    if unfenced:  # These follow the outages, whose diagnosis names the specific cause.
+        merged = replace(unfenced[0], subject=format_names([error.subject for error in unfenced], lang))
+        yield [merged.describe(lang)], []
     commands = set()
     for advisory in report.advisories:
         if verbose or advisory.command not in commands:
