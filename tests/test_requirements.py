@@ -70,9 +70,10 @@ def undeclared(folder: str, *extras: str) -> list[str]:
 
 
 def test_package_imports_are_declared() -> None:
-    assert [] == undeclared("hasim")
+    assert [] == undeclared("hasim", "dask")
+    assert undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]  # The only use of an extra.
 
 
 @pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder", "scripts"])
 def test_development_imports_are_declared(folder: str) -> None:
-    assert [] == undeclared(folder, "docs", "hub", "test", "lint", "dev")
+    assert [] == undeclared(folder, "dask", "docs", "hub", "test", "lint", "dev")
