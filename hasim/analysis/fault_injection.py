@@ -218,9 +218,10 @@ def _elect_other_dc(world: World, services: Sequence[Service]) -> InjectionResul
 
 
 def _list_attribute_names(world: World, node: str) -> set[str]:
-    """Return the names of a node's transient attributes, except for those about failures."""
+    """Return the names of a node's transient attributes, except for internal ones and those about failures."""
     status = read_status(world, node)
-    return set(status.attributes.get(node, ())) if status is not None else set()
+    names = status.attributes.get(node, ()) if status is not None else ()
+    return {name for name in names if not name.startswith("#")}
 
 
 def _measure_impact(result: InjectionResult) -> tuple[int, int]:
