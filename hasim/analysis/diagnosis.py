@@ -30,7 +30,7 @@ from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.records import FenceSuccessRecord
 from hasim.pacemaker.sbd.state import PATH as SBD_PATH
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.service_availability import Service, find_services
+from hasim.pacemaker.service_availability import Service, ServiceMonitor, find_services
 from hasim.pacemaker.world import World
 from hasim.session.sandbox import Sandbox
 from hasim.session.scenarios.header_validation import GATEWAY, QNETD_ADDRESS
@@ -203,6 +203,9 @@ class TraceDiagnoser:
         """The cause of the first outage in the trace."""
         outcome, world, lang = self._trace.outcomes[0], self._worlds[-1], self._lang
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+            initial, services = self._worlds[0], [item for item in self._services if item.name == outcome.service]
+            if any(state.twice for state in ServiceMonitor(services).assess(initial.machines, initial.network)):
+                return translate("check.why.twice.already", lang, nodes=format_list(list(outcome.nodes), lang))
             return _explain_multiple_active(outcome, world, lang)
         if self._fenced_repeatedly:
             return translate("check.why.fence-loop", lang, nodes=format_list(self._fenced_repeatedly, lang))

@@ -180,6 +180,13 @@ def test_duplicate_address_is_an_error() -> None:
     text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5\nlocation at-{n} {n}ip inf: {n}\n" for n in "ab")
     search = OutageSearch(parse_config(BASE + text).create_session())
     assert [error.key for error in search.config_errors] == ["resource:bip duplicate"]
+    next(
+        summary
+        for summary in search.run(lambda: False, max_depth=1)
+        if summary.outages and summary.event.kind == "fails"
+    )
+    (diagnosis,) = search.diagnose(search.list_findings()[-1:], "en")
+    assert "exists before any fault" in diagnosis.cause
 
 
 def test_offline_node_is_named() -> None:
