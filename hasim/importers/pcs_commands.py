@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from pathlib import PurePosixPath
+from posixpath import basename
 from typing import Final
 
 from hasim.cib import Cib
@@ -163,14 +163,12 @@ def find_nodes(text: str) -> tuple[str, ...]:
 def find_skipped_lines(script: str) -> tuple[str, ...]:
     """Return the lines that may change the real configuration, but have no effect in `run_script`."""
     assigned = {name for name, _ in _VARIABLE.findall(script)}
-    written = {PurePosixPath(path).name for path in re.findall(r"(?:>|\btee\s|\bcluster\s+cib\s)\s*([^\s;>]+)", script)}
+    written = {basename(path) for path in re.findall(r"(?:>|\btee\s|\bcluster\s+cib\s)\s*([^\s;>]+)", script)}
     skipped = []
     for line in map(str.strip, script.replace("\\\n", " ").split("\n")):
         code = re.split(r"(?:^|\s)#", line)[0]
         change, include = _UNREACHED_CHANGE.search(code), _INCLUDE.search(code)
-        if (change and change["variable"] not in assigned) or (
-            include and PurePosixPath(include["path"]).name not in written
-        ):
+        if (change and change["variable"] not in assigned) or (include and basename(include["path"]) not in written):
             skipped.append(line)
     return tuple(skipped)
 
