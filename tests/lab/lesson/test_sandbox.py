@@ -13,7 +13,7 @@ from tests.support import ROOT
 
 
 def test_hasim_lab_finds_the_sandbox() -> None:
-    assert find_lesson("sandbox", "ja") == "23-sandbox"
+    assert find_lesson("sandbox", "ja") == "25-sandbox"
 
 
 def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[str]) -> None:
@@ -50,7 +50,7 @@ def test_documented_environments_are_valid() -> None:
 @pytest.mark.browser
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_cluster_is_built_on_servers_from_the_form(journey: Any, lang: str) -> None:
-    journey.lesson("23-sandbox.ipynb", lang)
+    journey.lesson("25-sandbox.ipynb", lang)
     journey.run_cell("sandbox")
     journey.board()
     journey.page.fill(".hasim-sandbox-nodes input", "ash elm")
