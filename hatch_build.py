@@ -1,4 +1,4 @@
-"""Build hook that compiles the message catalogs and, on request, the scheduler (see docs/ways-in.md)."""
+"""Build hook that compiles the message catalogs and, on request, the scheduler (see docs/how-to/deploy.md)."""
 
 import os
 import runpy

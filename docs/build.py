@@ -10,6 +10,7 @@ The command line:
 from __future__ import annotations
 
 import argparse
+import os
 import re
 import shutil
 import subprocess
@@ -25,7 +26,7 @@ sys.path.insert(0, str(ROOT))
 
 from docs import front, lessons, publisher  # noqa: E402
 
-BESIDE = {
+EXTERNAL_PAGES = {
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changes.md",
     "benchmarks/README.md": "benchmarks.md",
@@ -38,30 +39,25 @@ def gather(source: Path, chosen: list[str], live: bool) -> None:
     shutil.copytree(HERE / "static", source / "_static")
     shutil.copytree(HERE / "images", source / "images")
     shutil.copy(HERE / "conf.py", source)
-    pages = {path: path.name for path in HERE.glob("*.md")} | {ROOT / old: new for old, new in BESIDE.items()}
+    pages = {path: path.relative_to(HERE) for path in HERE.rglob("*.md")}
+    pages |= {ROOT / old: Path(new) for old, new in EXTERNAL_PAGES.items()}
     for path, name in pages.items():
-        (source / name).write_text(_relinked(path.read_text(encoding="utf-8")), encoding="utf-8")
+        (source / name).parent.mkdir(exist_ok=True)
+        (source / name).write_text(_rewrite_links(path, pages), encoding="utf-8")
     for lang, name in front.FRONT.items():
         page = source / name
         page.write_text(front.fill(page.read_text(encoding="utf-8"), lang, live), encoding="utf-8")
-    _list_the_others(source / "index.md", [Path(name).stem for name in pages.values()])
     lessons.write(source / "lessons", chosen, live)
 
 
-def _list_the_others(index: Path, names: list[str]) -> None:
-    """Add the pages that index.md does not name to the end of the site's menu."""
-    text = index.read_text(encoding="utf-8")
-    others = [name for name in sorted(names) if name != "index" and not re.search(rf"(?m)^{name}$", text)]
-    if others:
-        listed = ["```{toctree}", ":hidden:", ":caption: More", "", *others, "```"]
-        index.write_text("\n".join([text, *listed, ""]), encoding="utf-8")
+def _rewrite_links(page: Path, pages: dict[Path, Path]) -> str:
+    """Return the text of `page` with its links adjusted to where `pages` puts each file on the site."""
 
+    def rewrite(link: re.Match[str]) -> str:
+        target = pages.get((page.parent / link[1]).resolve())
+        return f"]({Path(os.path.relpath(target, pages[page].parent)).as_posix()}" if target else link[0]
 
-def _relinked(text: str) -> str:
-    text = re.sub(r"\]\((?:\.\./)?docs/", "](", text)
-    for old, new in BESIDE.items():
-        text = text.replace(f"](../{old}", f"]({new}").replace(f"]({old}", f"]({new}")
-    return text
+    return re.sub(r"\]\(([^)#\s]+\.md)", rewrite, page.read_text(encoding="utf-8"))
 
 
 def build(target: Path, chosen: list[str], live: bool) -> int:

@@ -54,7 +54,7 @@ def film(lang: str) -> str:
 
 def minutes() -> dict[str, int]:
     """How long each lesson takes, by its number, as the teacher's guide says."""
-    guide = (HERE / "teachers-guide.md").read_text(encoding="utf-8")
+    guide = (HERE / "how-to/teach.md").read_text(encoding="utf-8")
     return {f"{int(number):02}": int(time) for number, time in re.findall(r"(?m)^\| (\d+) [^|]+\| (\d+) \|", guide)}
 
 
@@ -79,7 +79,7 @@ def course(lang: str, live: bool) -> str:
 
 def figures() -> tuple[int, int]:
     """Of how many cases of Pacemaker's own regression suite every score is right, and how many there are."""
-    page = (HERE / "modelled.md").read_text(encoding="utf-8")
+    page = (HERE / "reference/coverage.md").read_text(encoding="utf-8")
     rows = [(int(right), int(of)) for right, of in re.findall(r"(?m)^\| [^|]+ \| (\d+) \| (\d+) \|$", page)]
     return min(rows)
 

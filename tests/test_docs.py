@@ -110,7 +110,7 @@ def test_every_name_that_is_imported_is_there(page: Path) -> None:
 def test_the_architecture_page_lists_the_enforced_layers() -> None:
     rows = re.findall(
         r"(?m)^\| ((?:`[a-z0-9_]+(?:/|\.py)`(?:, )?)+) \|",
-        (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8"),
+        (ROOT / "docs" / "explanation/architecture.md").read_text(encoding="utf-8"),
     )
     contract = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["importlinter"][
         "contracts"
@@ -119,9 +119,9 @@ def test_the_architecture_page_lists_the_enforced_layers() -> None:
 
 
 def test_the_scheduler_is_told_module_by_module() -> None:
-    """docs/scheduler.md names each of its modules once, with what it answers to."""
+    """docs/explanation/scheduler.md names each of its modules once, with what it answers to."""
     rows = re.findall(
-        r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "scheduler.md").read_text(encoding="utf-8"), re.M
+        r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "explanation/scheduler.md").read_text(encoding="utf-8"), re.M
     )
     scheduler = ROOT / "hasim" / "pacemaker" / "scheduler"
     modules = [path.relative_to(scheduler).as_posix() for path in scheduler.rglob("*.py") if path.name != "__init__.py"]

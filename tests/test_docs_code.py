@@ -17,7 +17,7 @@ from hasim import Session
 from hasim.cli import COMMANDS, main
 from tests.support.doc_pages import PAGES
 
-ELSEWHERE = {"questions.md", "questions-ja.md", "agents.md"}
+ELSEWHERE = {"troubleshoot.md", "troubleshoot-ja.md", "extend.md"}
 USAGE = 64
 READ = [page for page in PAGES if page.name not in ELSEWHERE]
 

@@ -1,4 +1,4 @@
-"""The examples in docs/why.md print the output shown below them."""
+"""The examples in docs/how-to/check-a-configuration.md print the output shown below them."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import io
 import re
 from pathlib import Path
 
-PAGE = Path(__file__).parent.parent / "docs" / "why.md"
+PAGE = Path(__file__).parent.parent / "docs" / "how-to/check-a-configuration.md"
 
 
 def test_the_page_prints_what_it_shows() -> None:

@@ -1,5 +1,5 @@
 # A tag such as v0.1.0 becomes a release: the wheel, the site as a zip for any web server, and the container image.
-# The owner sets nothing. Where the package index trusts this workflow (docs/releasing.md), the wheel goes there too.
+# The owner sets nothing. Where the package index trusts this workflow (docs/how-to/extend.md), the wheel goes there too.
 name: release
 on:
   push:

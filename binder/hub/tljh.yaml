@@ -1,5 +1,5 @@
 # The Littlest JupyterHub: merge into /opt/tljh/config/config.yaml, then `sudo tljh-config reload`.
-# Where the figures come from: docs/class-on-a-hub.md
+# Where the figures come from: docs/how-to/deploy.md
 
 user_environment:
   default_app: jupyterlab

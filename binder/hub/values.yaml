@@ -1,5 +1,5 @@
 # Zero to JupyterHub: helm upgrade --install hub jupyterhub/jupyterhub --values values.yaml
-# Where the figures come from: docs/class-on-a-hub.md
+# Where the figures come from: docs/how-to/deploy.md
 
 singleuser:
   image:

@@ -1,4 +1,4 @@
-"""Writes docs/commands.md from the definitions of the commands: ``python -m docs.generators.command_table``."""
+"""Generate the tables of docs/reference/commands.md from the command definitions."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from hasim.tools.tool_spec import ToolSpec
 from hasim.tools.tool_spec_registry import list_tools
 from scripts import ROOT as PROJECT
 
-PAGE = PROJECT / "docs" / "commands.md"
+PAGE = PROJECT / "docs" / "reference/commands.md"
 HEAD = """\
 # Commands
 
 What can be typed on a simulated node, or with `CIB_file=cib.xml hasim COMMAND` on a file. This page is generated from
 the definitions that also serve parsing, help and completion: `python -m docs.generators.command_table`. What is marked
 **no** exists in the real tool and is refused by name; what is marked *without effect* is taken and changes nothing
-([why](no-effect.md#options-of-the-programs)).
+([why](#options-of-the-programs)).
 """
 
 
@@ -79,7 +79,7 @@ def _crm_row(command: CrmCommand, path: str) -> str:
 
 
 def _pcs() -> Iterator[str]:
-    note = "The commands of pcs 0.11. Dialects 1.1 and 3.0 have [other releases](pcs.md#releases)."
+    note = "The commands of pcs 0.11. Dialects 1.1 and 3.0 have [other releases](tools.md#releases)."
     yield from ("## pcs", "", note, "", "| command | supported | |", "|---|---|---|")
     for noun in NOUNS:
         for command in sorted(list_commands(noun), key=lambda command: command.path):

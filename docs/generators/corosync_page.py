@@ -1,4 +1,4 @@
-"""Writes docs/corosync-conf.md from the table of known keys: ``python -m docs.generators.corosync_page``."""
+"""Writes docs/reference/settings.md from the table of known keys: ``python -m docs.generators.corosync_page``."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf_keys import KEYS, ConfKey, KeySupport
 from scripts import ROOT
 
-PAGE = ROOT / "docs" / "corosync-conf.md"
+PAGE = ROOT / "docs" / "reference/settings.md"
 HEAD = """\
 # What becomes of corosync.conf
 

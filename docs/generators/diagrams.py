@@ -1,4 +1,4 @@
-"""Take the screenshots of docs/diagram.md by running the lessons up to their key moments.
+"""Take the screenshots of docs/how-to/use-the-board.md by running the lessons up to their key moments.
 
 python -m docs.generators.diagrams docs/images [en|ja]
 """

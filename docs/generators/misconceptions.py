@@ -6,7 +6,7 @@ from pathlib import Path
 from hasim.course import TaskExercise, load_exercises
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
-GUIDES = {"en": DOCS / "teachers-guide.md", "ja": DOCS / "teachers-guide-ja.md"}
+GUIDES = {"en": DOCS / "how-to/teach.md", "ja": DOCS / "how-to/teach-ja.md"}
 HEADS = {"en": "| exercise | misconception | the hint |", "ja": "| 演習 | 誤解 | ヒント |"}
 PLACE = re.compile(r"(<!-- misconceptions -->\n).*?(<!-- /misconceptions -->)", re.DOTALL)
 

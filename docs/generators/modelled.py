@@ -1,4 +1,4 @@
-"""Writes docs/modelled.md from the code and the conformance results: ``python -m docs.generators.modelled``."""
+"""Writes docs/reference/coverage.md from the code and the conformance results: ``python -m docs.generators.modelled``."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from scripts import ROOT
 from tests.pacemaker.agents.real_agents import CASES
 from tests.support.conformance import load_baseline
 
-PAGE = ROOT / "docs" / "modelled.md"
+PAGE = ROOT / "docs" / "reference/coverage.md"
 PACKAGE = Path(hasim.__file__).parent
 HEAD = """\
 # What is and is not modelled
@@ -64,7 +64,7 @@ A decision is taken of any configuration. To *run* it takes machines, and a runn
 
 """
 WORLD = """
-Such a configuration can still be [decided about](your-own-cluster.md). Of the rest:
+Such a configuration can still be [decided about](../how-to/import-a-cluster.md). Of the rest:
 
 | modelled | not modelled |
 |---|---|
@@ -78,8 +78,8 @@ Such a configuration can still be [decided about](your-own-cluster.md). Of the r
 | a clock that moves only with the session | the wall clock |
 
 [A table](settings.md) shows how far each cluster property and meta-attribute is simulated, and which cause a warning.
-Which keys of `corosync.conf` are honoured, harmless or refused is [a table of its own](corosync-conf.md). Durations are
-compared with those of a [recorded real cluster](timelines.md).
+Which keys of `corosync.conf` are honoured, harmless or refused is [a table of its own](settings.md#what-becomes-of-corosyncconf). Durations are
+compared with those of a [recorded real cluster](../explanation/accuracy.md).
 
 ## Resource agents
 
@@ -88,7 +88,7 @@ compared with those of a [recorded real cluster](timelines.md).
 """
 FENCING = """
 Fence agents, with the hardware behind them: {names}.
-[What is honoured of them](fencing.md). A new agent is [a shell script](agent-scripts.md) or [one class](agents.md). Every other listed agent runs as [a stub](agents.md#stubs).
+[What is honoured of them](../explanation/fencing.md). A new agent is [a shell script](tools.md#writing-an-agent-as-a-shell-script) or [one class](../how-to/extend.md#resource-agents). Every other listed agent runs as [a stub](../how-to/extend.md#stubs).
 
 ## A configuration from elsewhere
 

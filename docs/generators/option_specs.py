@@ -1,6 +1,6 @@
 """Classify the options of every program as effective, ignored or unsupported.
 
-``python -m docs.generators.option_specs`` writes the table of those without effect into docs/no-effect.md.
+``python -m docs.generators.option_specs`` writes the table of those without effect into docs/reference/commands.md.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ def find_unread_pcs_options() -> set[str]:
     return taken - read
 
 
-PAGE = ROOT / "docs" / "no-effect.md"
+PAGE = ROOT / "docs" / "reference/commands.md"
 _BEGIN, _END = "<!-- options, generated: python -m docs.generators.option_specs -->", "<!-- end of options -->"
 
 

@@ -1,6 +1,7 @@
 """Frequently asked questions about a cluster, each with a short reproduction.
 
-`python -m docs.generators.questions` writes ``docs/questions.md`` and ``docs/questions-ja.md``. tests/test_faq.py
+`python -m docs.generators.questions` writes ``docs/how-to/troubleshoot.md`` and
+``docs/how-to/troubleshoot-ja.md``. tests/test_faq.py
 checks that they are current and that the answers are correct.
 """
 
@@ -524,7 +525,7 @@ TITLES = {
             "the answer stands below, its first line is the cause."
         ),
         "How it is known",
-        "questions",
+        "how-to/troubleshoot",
     ),
     "ja": (
         "よくある質問",
@@ -533,7 +534,7 @@ TITLES = {
             "下に答えを示します。最初の行が原因です。"
         ),
         "出典",
-        "questions-ja",
+        "how-to/troubleshoot-ja",
     ),
 }
 

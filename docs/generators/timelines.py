@@ -1,9 +1,9 @@
 """The visible events of recorded incidents on a real two-node cluster, with their times, beside the simulated ones.
 
 The recorded times are facts of a cluster of Pacemaker 2.1.5 and Corosync 3.1.7 (token 1000 ms, monitors every 10 s) on
-a loaded machine. Run from the project's root to print the table of ``docs/timelines.md``::
+a loaded machine. Run from the project's root to print the table of ``docs/explanation/accuracy.md``::
 
-    python -m docs.generators.timelines > docs/timelines.md
+    python -m docs.generators.timelines > docs/explanation/accuracy.md
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ on how long ago the last monitor ran, so that up to 10 s there are chance. The r
 loaded and ran one action at a time: probes (j1) and stops (k3, l1) that run side by side here came one after the
 other. Which node keeps the group in k3 is decided by the order of the nodes' entries in the status section, made when
 they first join and never changed: the DC's came last in most of the starts that were recorded, and does here.
-`python -m docs.generators.timelines > docs/timelines.md` makes this page,
+`python -m docs.generators.timelines > docs/explanation/accuracy.md` makes this page,
 `tests/pacemaker/recorded/test_timelines.py` holds it."""
 
 
@@ -303,7 +303,7 @@ def simulate(course: IncidentTimeline) -> dict[str, float]:
 
 
 def render_lines() -> Iterator[str]:
-    """Yield the Markdown of ``docs/timelines.md``."""
+    """Yield the Markdown of ``docs/explanation/accuracy.md``."""
     yield "# Real and simulated courses of events"
     yield ""
     yield from wrap(INTRODUCTION, 118)

@@ -1,6 +1,7 @@
 """Every cluster property and meta-attribute of Pacemaker 1.1, 2.1 and 3.0, and how far it is simulated.
 
-`tests/pacemaker/test_settings.py` checks the table against the recordings, and `docs/settings.md` is generated from it.
+`tests/pacemaker/test_settings.py` checks the table against the recordings.
+`docs/reference/settings.md` is generated from it.
 Names that are not in the table mean nothing to Pacemaker either; agents use them to store their own data.
 """
 

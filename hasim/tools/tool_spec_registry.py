@@ -1,4 +1,4 @@
-"""Look up the `ToolSpec` of a program by name, for help, completion and `docs/commands.md`."""
+"""Look up the `ToolSpec` of a program by name, for help, completion and `docs/reference/commands.md`."""
 
 from __future__ import annotations
 

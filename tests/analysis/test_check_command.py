@@ -220,4 +220,6 @@ def test_documented_report_is_current(tmp_path: Path, capsys: pytest.CaptureFixt
     assert main(["check", str(path), "--seconds", "0", "--workers", "1"]) == 1
     report = capsys.readouterr().out
     assert len(report.splitlines()) <= 40
-    assert report in (Path(__file__).parents[2] / "docs" / "check.md").read_text(encoding="utf-8")
+    assert report in (Path(__file__).parents[2] / "docs" / "how-to/check-a-configuration.md").read_text(
+        encoding="utf-8"
+    )

@@ -284,7 +284,7 @@ def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, 
 
 
 def test_guide_states_current_limits() -> None:
-    guide = (ROOT / "docs" / "your-own-cluster.md").read_text(encoding="utf-8")
+    guide = (ROOT / "docs" / "how-to/import-a-cluster.md").read_text(encoding="utf-8")
     assert f"at most {MAX_NODES} nodes" in guide
     assert f"more than {MAX_BYTES // 2**20} MiB" in guide
 

@@ -16,7 +16,7 @@ from tests.support import ROOT
 pytestmark = pytest.mark.packaging
 
 CONFIGURATIONS = ROOT / "binder" / "hub"
-GUIDE = ROOT / "docs" / "class-on-a-hub.md"
+GUIDE = ROOT / "docs" / "how-to/deploy.md"
 
 NUMBER, TEXT, YES = {"type": "number"}, {"type": "string"}, {"type": "boolean"}
 

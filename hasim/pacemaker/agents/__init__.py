@@ -1,7 +1,7 @@
 """Resource agents, which the executor runs to start, stop and monitor resources.
 
 To add one, subclass :class:`ResourceAgent` in a module of this package and decorate it with :func:`register_agent`.
-See ``docs/agents.md`` for an example.
+See ``docs/how-to/extend.md`` for an example.
 
 An action never blocks. It returns an :class:`ActionResult` with its exit status and duration, or an
 :class:`ActionPending` to be called again later. Starting a running resource and stopping a stopped one return OK;

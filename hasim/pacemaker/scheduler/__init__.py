@@ -13,7 +13,7 @@ graph     builds the transition from the actions and edges; `transition` has its
 summary   makes the rows of the transition summary; `summary_text` formats them
 ========= ==========================================================================================
 
-docs/scheduler.md lists the functions of Pacemaker that each module corresponds to.
+docs/explanation/scheduler.md lists the functions of Pacemaker that each module corresponds to.
 """
 
 from hasim.pacemaker.scheduler.decide import Decision, schedule

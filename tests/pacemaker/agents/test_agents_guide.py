@@ -1,4 +1,4 @@
-"""The example of docs/agents.md works as it is printed."""
+"""The example of docs/how-to/extend.md works as it is printed."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 
 from hasim import Session
 
-GUIDE = Path(__file__).parents[3] / "docs" / "agents.md"
+GUIDE = Path(__file__).parents[3] / "docs" / "how-to/extend.md"
 PYTHON, TYPED = re.findall(r"```(?:python)?\n(.*?)```", GUIDE.read_text(encoding="utf-8"), re.DOTALL)
 NAME = "ocf:lesson:Counter"
 

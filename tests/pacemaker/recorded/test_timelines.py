@@ -115,5 +115,7 @@ def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> N
 
 
 def test_the_table_of_the_documentation_is_what_is_simulated() -> None:
-    """Made anew by ``python -m docs.generators.timelines > docs/timelines.md``."""
-    assert "\n".join(timelines.render_lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text(encoding="utf-8")
+    """Made anew by ``python -m docs.generators.timelines > docs/explanation/accuracy.md``."""
+    assert "\n".join(timelines.render_lines()) + "\n" == (ROOT / "docs" / "explanation/accuracy.md").read_text(
+        encoding="utf-8"
+    )
