@@ -19,6 +19,8 @@ The word after ``text`` or ``code`` is the cell id. The stamp after a language c
 that
 was translated. When that text changes, the translation is stale until it has been reviewed and stamped again.
 
+The duration and prerequisite below the title, and the links at the end, come from `hasim.course.lessons`.
+
 Sources use crmsh. The ``en-pcs`` and ``ja-pcs`` editions are derived with ``notebooks/source/pcs.toml``. Its
 ``[commands]`` table maps crm commands to pcs commands in all lessons. A table such as
 ``["01-failover".about-ban]``
@@ -42,6 +44,9 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
+
+from hasim.course.lessons import LESSONS
+from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
 
 HERE = Path(__file__).resolve().parent
 SOURCE_LANGUAGE = "en"
@@ -75,9 +80,9 @@ class SourceCell:
             return
         for lang in languages:
             if not self.texts.get(lang):
-                yield f"{self.id}: there is no text in {lang!r}"
+                yield f"{self.id}: the {lang!r} text is missing"
             elif lang != SOURCE_LANGUAGE and self.stamps.get(lang) != compute_stamp(self.texts[SOURCE_LANGUAGE]):
-                yield f"{self.id}: the text in {lang!r} translates an older English one; mend it, then --stamp"
+                yield f"{self.id}: the {lang!r} translation is out of date; update it, then run with --stamp"
 
 
 class PcsTranslator:
@@ -113,7 +118,7 @@ class PcsTranslator:
             translated = self.translate_cell(lesson, cell)
             for text in (translated.code or "", *translated.texts.values()):
                 for line in CRM.findall(text):
-                    yield f"{lesson}.md: {cell.id}: pcs.toml has nothing for {line.strip()!r}"
+                    yield f"{lesson}.md: {cell.id}: pcs.toml has no replacement for {line.strip()!r}"
 
     def find_unused(self) -> Iterator[str]:
         """Yield an error for each unused replacement. Call this after translating all lessons."""
@@ -124,7 +129,9 @@ class PcsTranslator:
             for cell, replacements in cells.items()
             for key in replacements
         ]
-        return (f"pcs.toml: {' '.join(entry)!r} stands in no lesson" for entry in entries if entry not in self._used)
+        return (
+            f"pcs.toml: {' '.join(entry)!r} is not used in any lesson" for entry in entries if entry not in self._used
+        )
 
 
 def compute_stamp(text: str) -> str:
@@ -139,7 +146,7 @@ def parse_source(source: str) -> list[SourceCell]:
     for number, (kind, name, body) in enumerate(sections):
         if kind in ("text", "code"):
             if not name or any(cell.id == name for cell in cells):
-                raise SourceError(f"part {number + 1}: a {kind} needs an id of its own, not {name!r}")
+                raise SourceError(f"part {number + 1}: a {kind} cell needs a unique id, not {name!r}")
             cells.append(
                 SourceCell(name, _parse_code(name, body))
                 if kind == "code"
@@ -155,7 +162,7 @@ def parse_source(source: str) -> list[SourceCell]:
 def _split_sections(source: str) -> Iterator[tuple[str, str, str]]:
     marks = [(match, match.end()) for match in re.finditer(rf"^{MARK.pattern}$", source, re.MULTILINE)]
     if source[: marks[0][0].start()].strip() if marks else source.strip():
-        raise SourceError("the source begins with <!-- text ID --> or <!-- code ID -->")
+        raise SourceError("the source must begin with <!-- text ID --> or <!-- code ID -->")
     for index, (match, end) in enumerate(marks):
         until = marks[index + 1][0].start() if index + 1 < len(marks) else len(source)
         yield match[1], match[2] or "", source[end:until].strip("\n")
@@ -164,7 +171,7 @@ def _split_sections(source: str) -> Iterator[tuple[str, str, str]]:
 def _parse_code(name: str, body: str) -> str:
     fenced = FENCE.match(body)
     if fenced is None:
-        raise SourceError(f"{name}: code stands between ``` lines")
+        raise SourceError(f"{name}: code must be between ``` lines")
     return fenced[1]
 
 
@@ -185,15 +192,24 @@ def _format_cell(cell: SourceCell) -> str:
     return "".join([f"<!-- text {cell.id} -->\n{origin}\n", *others])
 
 
-def build_notebook(cells: list[SourceCell], lang: str) -> Any:
-    """Build the notebook for one language."""
+def build_notebook(name: str, cells: list[SourceCell], lang: str) -> Any:
+    """Build the notebook for one language, with its links to the rest of the course."""
     notebook_cells = [
-        nbformat.v4.new_markdown_cell(cell.texts[lang], id=cell.id)
+        nbformat.v4.new_markdown_cell(expand_tables(cell.texts[lang], lang), id=cell.id)
         if cell.code is None
         else nbformat.v4.new_code_cell(cell.code, id=cell.id)
         for cell in cells
     ]
+    if lesson := next((lesson for lesson in LESSONS if lesson.name == name), None):
+        title, _, introduction = notebook_cells[0].source.partition("\n\n")
+        notebook_cells[0].source = "\n\n".join([title, format_header(lesson, lang), introduction])
+        notebook_cells.append(nbformat.v4.new_markdown_cell(format_next_steps(lesson, lang), id="next-steps"))
     return nbformat.v4.new_notebook(cells=notebook_cells, metadata=METADATA)
+
+
+def expand_tables(text: str, lang: str) -> str:
+    """Replace ``{core lessons}`` and ``{optional lessons}`` with their tables."""
+    return re.sub(r"\{(core|optional) lessons\}", lambda match: format_lesson_table(match[1] == "core", lang), text)
 
 
 def serialize_notebook(notebook: Any) -> str:
@@ -221,7 +237,9 @@ def render_notebooks(folder: Path = HERE) -> tuple[dict[Path, str], list[str]]:
                 (lang, cells),
                 (f"{lang}-pcs", [pcs.translate_cell(lesson, cell) for cell in cells]),
             ):
-                notebooks[Path(edition, f"{lesson}.ipynb")] = serialize_notebook(build_notebook(edition_cells, lang))
+                notebooks[Path(edition, f"{lesson}.ipynb")] = serialize_notebook(
+                    build_notebook(lesson, edition_cells, lang)
+                )
     return notebooks, [*errors, *pcs.find_unused()]
 
 
@@ -230,11 +248,11 @@ def check_notebooks(folder: Path = HERE) -> list[str]:
     notebooks, errors = render_notebooks(folder)
     for path, text in notebooks.items():
         if not (folder / path).exists() or (folder / path).read_text(encoding="utf-8") != text:
-            errors.append(f"{path.as_posix()}: not what its source says; run notebooks/build.py")
+            errors.append(f"{path.as_posix()}: out of date; run notebooks/build.py")
     names = {source.stem for source in list_sources(folder)}
     existing = sorted(folder.glob("[!.]*/*.ipynb"))
     return errors + [
-        f"{notebook.relative_to(folder).as_posix()}: there is no source for it"
+        f"{notebook.relative_to(folder).as_posix()}: no source file"
         for notebook in existing
         if notebook.stem not in names
     ]
@@ -257,10 +275,10 @@ def restamp(folder: Path = HERE) -> None:
 
 def main(argv: list[str] | None = None) -> int:
     """Build or check the notebooks. Returns 1 if there are errors."""
-    parser = argparse.ArgumentParser(description="Make the lessons from their source.")
+    parser = argparse.ArgumentParser(description="Build the lesson notebooks from their sources.")
     mode = parser.add_mutually_exclusive_group()
-    mode.add_argument("--check", action="store_true", help="write nothing, fail where something is out of step")
-    mode.add_argument("--stamp", action="store_true", help="declare all translations to be up to date")
+    mode.add_argument("--check", action="store_true", help="write nothing; fail if a notebook is out of date")
+    mode.add_argument("--stamp", action="store_true", help="mark all translations as up to date")
     options = parser.parse_args(argv)
     try:
         if options.stamp:

@@ -7,6 +7,7 @@ import shutil
 from pathlib import Path
 
 import hasim
+from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES
 from hasim.tools.equivalents.verbs import CRM, PCS
 
@@ -34,7 +35,7 @@ def find_lesson(name: str, lang: str) -> str | None:
     """Resolve a lesson name or number ("1", "01", "failover"). "" is the first lesson; unknown names give None."""
     lessons = list_lessons(lang)
     if not name:
-        return next(iter(lessons), None)
+        return LESSONS[0].name
     wanted = Path(name).stem
     for lesson in lessons:
         number, _, title = lesson.partition("-")

@@ -8,6 +8,8 @@
 `use`            select the session of the cell magics without creating a Board
 `import_cluster` import a real cluster's configuration and show it on a Board
 `open_sandbox`   show bare servers for following a tutorial
+`start_lesson`   show the initial cluster of a lesson
+`show_progress`  show which lessons the learner has completed
 `demo`           show the prepared lecture of a lesson
 `exercise`       show an exercise with its own cluster, goals and hints
 `practice`       show the exercise that is due for review
@@ -22,6 +24,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.course.notebooks import language
     from hasim.lab.board import Board
+    from hasim.lab.lesson.course import show_progress, start_lesson
     from hasim.lab.lesson.demo import demo
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
@@ -40,6 +43,8 @@ __all__ = [
     "open_sandbox",
     "practice",
     "short_test",
+    "show_progress",
+    "start_lesson",
     "use",
 ]
 
@@ -52,6 +57,8 @@ _MODULES = {
     "open_sandbox": "hasim.lab.lesson.sandbox",
     "practice": "hasim.lab.lesson.practice",
     "short_test": "hasim.lab.lesson.pre_post_test",
+    "show_progress": "hasim.lab.lesson.course",
+    "start_lesson": "hasim.lab.lesson.course",
     "use": "hasim.lab.magics.shell",
 }
 

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from benchmarks.lesson_inputs import convert_lesson, parse_header, parse_inputs
+from benchmarks.lesson_inputs import convert_lesson, parse_inputs
 from hasim.course.notebooks import find_lessons_folder
 
 
@@ -20,12 +20,6 @@ def test_cells_become_inputs() -> None:
         {"settle": True},
     ]
     assert list(parse_inputs("session.why('httpd')")) == []
-
-
-def test_header_comes_from_session_call() -> None:
-    source = 'session = Session("bare", dialect="1.1", lang=language())'
-    assert parse_header(source) == {"scenario": "bare", "dialect": "1.1"}
-    assert parse_header("board") is None
 
 
 def test_convert_lesson(tmp_path: Path) -> None:

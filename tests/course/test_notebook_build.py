@@ -47,7 +47,7 @@ def test_build_writes_one_notebook_per_language(folder: Path) -> None:
 
 def test_a_text_that_changed_makes_its_translation_stale(folder: Path) -> None:
     put(folder, SOURCE.format(stamp=build.compute_stamp("Hello.")).replace("Hello.", "Hello, you."))
-    assert ["01-x.md: hello: the text in 'ja' translates an older English one; mend it, then --stamp"] == build.build(
+    assert ["01-x.md: hello: the 'ja' translation is out of date; update it, then run with --stamp"] == build.build(
         folder
     )
     build.restamp(folder)
@@ -60,7 +60,7 @@ def test_stamp_ignores_line_breaks() -> None:
 
 def test_missing_translation_is_reported(folder: Path) -> None:
     put(folder, "<!-- text hello -->\nHello.\n")
-    assert build.build(folder) == ["01-x.md: hello: there is no text in 'ja'"]
+    assert build.build(folder) == ["01-x.md: hello: the 'ja' text is missing"]
 
 
 def test_edited_notebook_is_reported(folder: Path) -> None:
@@ -68,16 +68,16 @@ def test_edited_notebook_is_reported(folder: Path) -> None:
     (folder / "ja" / "01-x.ipynb").write_text("{}")
     (folder / "en" / "02-y.ipynb").write_text("{}")
     assert build.check_notebooks(folder) == [
-        "ja/01-x.ipynb: not what its source says; run notebooks/build.py",
-        "en/02-y.ipynb: there is no source for it",
+        "ja/01-x.ipynb: out of date; run notebooks/build.py",
+        "en/02-y.ipynb: no source file",
     ]
 
 
 @pytest.mark.parametrize(
     ("text", "fault"),
     [
-        ("Hello.", "begins with"),
-        ("<!-- text a -->\nx\n<!-- text a -->\ny", "an id of its own"),
+        ("Hello.", "must begin with"),
+        ("<!-- text a -->\nx\n<!-- text a -->\ny", "a unique id"),
         ("<!-- code a -->\nx", "between ``` lines"),
         ("<!-- ja 1 -->\nx", "not expected here"),
     ],

@@ -7,10 +7,10 @@ import nbformat
 from filelock import FileLock
 from nbclient import NotebookClient
 
+from hasim.course import lessons
+
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
-OTHERS = ("exam", "practice", "short-test", "sandbox")
-"""The notebooks that are not lessons, by the name after their number."""
-LESSONS = {path.stem for path in NOTEBOOKS.glob("source/*.md") if path.stem.partition("-")[2] not in OTHERS}
+LESSONS = {lesson.name for lesson in lessons.LESSONS}
 
 
 SKIP_FIGURES = """\

@@ -1,0 +1,106 @@
+"""Course navigation in Markdown: lesson tables, links between lessons, and the progress summary."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Final
+
+from hasim.course.lessons import LESSONS, Lesson, get_lesson
+from hasim.course.spaced_repetition import PracticeAttempt
+from hasim.i18n import translate
+
+INDEX_NOTEBOOK: Final = "00-index.ipynb"
+EXAM_NOTEBOOK: Final = "22-exam.ipynb"
+
+
+def format_title(lesson: Lesson, lang: str) -> str:
+    """Return the full title, such as "Lesson 10: Fencing"."""
+    return translate("course.lesson", lang, number=lesson.number, title=lesson.title.render(lang))
+
+
+def format_header(lesson: Lesson, lang: str) -> str:
+    """Return the line below a lesson's title, with its duration, its prerequisite and a link to the index."""
+    parts = [
+        translate("course.core" if lesson.is_core else "course.optional", lang),
+        translate("course.minutes", lang, count=lesson.minutes),
+    ]
+    if lesson.prerequisite:
+        parts.append(translate("course.prerequisite", lang, lesson=_link_prerequisite(lesson, lang)))
+    return " · ".join([*parts, f"[{translate('course.index', lang)}]({INDEX_NOTEBOOK})"])
+
+
+def format_next_steps(lesson: Lesson, lang: str) -> str:
+    """Return the last section of a lesson, which links to the next core lesson and the next optional one."""
+    later = LESSONS[LESSONS.index(lesson) + 1 :]
+    items = []
+    if core := next((other for other in later if other.is_core), None):
+        items.append(translate("course.next.core", lang, lesson=_link(core, lang)))
+    elif lesson.is_core:
+        items.append(translate("course.next.core_complete", lang))
+    if not later:
+        items.append(translate("course.next.last", lang, exam=EXAM_NOTEBOOK))
+    elif later[0] is not core:
+        items.append(translate("course.next.optional", lang, lesson=_link(later[0], lang)))
+    items.append(translate("course.next.index", lang, index=INDEX_NOTEBOOK))
+    return "\n".join([f"## {translate('course.next', lang)}", "", *(f"* {item}" for item in items)])
+
+
+def format_lesson_table(is_core: bool, lang: str) -> str:
+    """Return a table of the core or the optional lessons, with their durations and prerequisites."""
+    rows = [
+        (_link(lesson, lang), translate("course.minutes", lang, count=lesson.minutes), _link_prerequisite(lesson, lang))
+        for lesson in LESSONS
+        if lesson.is_core == is_core
+    ]
+    return _format_table(("lesson", "duration", "prerequisite"), rows, lang)
+
+
+def format_progress(exercises: Iterable[str], attempts: Sequence[PracticeAttempt], lang: str) -> str:
+    """Summarize the learner's attempts at the exercises with the given ids, and suggest the next lesson.
+
+    A lesson is complete when each of its exercises has been solved at least once.
+    """
+    names = set(exercises)
+    attempted = {attempt.exercise for attempt in attempts}
+    solved = {attempt.exercise for attempt in attempts if attempt.solved}
+    rows, complete = [], []
+    for lesson in LESSONS:
+        own = {name for name in names if name.startswith(f"{lesson.topic}/")}
+        if own <= solved:
+            complete.append(lesson)
+        if own & attempted:
+            rows.append((_link(lesson, lang), f"{len(own & solved)} / {len(own)}{' ✔' if own <= solved else ''}"))
+    if not rows:
+        return translate("course.progress.none", lang, lesson=_link(LESSONS[0], lang))
+    core_total, core = (sum(lesson.is_core for lesson in group) for group in (LESSONS, complete))
+    paragraphs = [
+        translate(
+            "course.progress.summary",
+            lang,
+            core=core,
+            core_total=core_total,
+            optional=len(complete) - core,
+            optional_total=len(LESSONS) - core_total,
+        ),
+        _format_table(("lesson", "solved"), rows, lang),
+    ]
+    if remaining := [lesson for lesson in LESSONS if lesson not in complete]:
+        suggestion = min(remaining, key=lambda lesson: not lesson.is_core)
+        paragraphs.append(translate("course.progress.next", lang, lesson=_link(suggestion, lang)))
+    return "\n\n".join(paragraphs)
+
+
+def _link(lesson: Lesson, lang: str) -> str:
+    return f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)"
+
+
+def _link_prerequisite(lesson: Lesson, lang: str) -> str:
+    if lesson.prerequisite is None:
+        return ""
+    label = translate("course.number", lang, number=lesson.prerequisite)
+    return f"[{label}]({get_lesson(lesson.prerequisite).name}.ipynb)"
+
+
+def _format_table(columns: Sequence[str], rows: Iterable[Sequence[str]], lang: str) -> str:
+    header = [translate(f"course.column.{column}", lang) for column in columns]
+    return "\n".join(f"| {' | '.join(row)} |" for row in (header, [":--"] * len(columns), *rows))

@@ -1,0 +1,104 @@
+"""The course index, the links between lessons, and the learner's progress."""
+
+import re
+from datetime import date
+from pathlib import Path
+
+import nbformat
+import pytest
+
+from hasim.course import load_exercises
+from hasim.course.lessons import LESSONS, Lesson, get_lesson
+from hasim.course.navigation import format_progress, format_title
+from hasim.course.spaced_repetition import PracticeAttempt
+from hasim.lab import exercise, show_progress, start_lesson
+from tests.support.lesson_runner import NOTEBOOKS
+
+EDITIONS = pytest.mark.parametrize("edition", ["en", "ja", "en-pcs", "ja-pcs"])
+EACH_LESSON = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
+LINK = re.compile(r"\]\(([^)]+)\.ipynb\)")
+OBJECTIVES = {"en": "In this lesson, you will learn how to:", "ja": "このレッスンでは、次のことを学びます。"}
+
+
+def read_cells(edition: str, name: str, kind: str) -> list[str]:
+    notebook = nbformat.reads((NOTEBOOKS / edition / f"{name}.ipynb").read_text(encoding="utf-8"), 4)
+    return [cell.source for cell in notebook.cells if cell.cell_type == kind]
+
+
+def solve(*topics: str) -> list[PracticeAttempt]:
+    return [PracticeAttempt(name, date(2026, 1, 1), True) for name in load_exercises() if name.startswith(topics)]
+
+
+@EDITIONS
+def test_index_links_to_every_notebook_and_no_link_is_broken(edition: str) -> None:
+    names = {path.stem for path in (NOTEBOOKS / edition).glob("*.ipynb")}
+    links = {name: set(LINK.findall("\n".join(read_cells(edition, name, "markdown")))) for name in names}
+    assert links["00-index"] == names - {"00-index"}
+    assert set().union(*links.values()) == names
+
+
+@pytest.mark.parametrize("lang", OBJECTIVES)
+@EACH_LESSON
+def test_lesson_opens_with_its_title_and_objectives(lesson: Lesson, lang: str) -> None:
+    first = read_cells(lang, lesson.name, "markdown")[0]
+    assert first.startswith(f"# {format_title(lesson, lang)}\n")
+    assert re.search(rf"{OBJECTIVES[lang]}\s+[*-] ", first)
+
+
+@EACH_LESSON
+def test_lesson_has_a_one_line_setup_a_plot_or_table_and_all_its_exercises(lesson: Lesson) -> None:
+    cells = read_cells("en", lesson.name, "code")
+    code = "\n".join(cells)
+    assert len(cells[0].splitlines()) == 1
+    assert (f"start_lesson({lesson.number})" in cells[0]) == (lesson.setup is not None)
+    assert re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
+    expected = {name for name in load_exercises() if name.startswith(f"{lesson.topic}/")}
+    assert expected
+    assert expected <= set(re.findall(r'exercise\("([^"]+)"', code))
+
+
+def test_first_next_link_follows_the_core_path() -> None:
+    path = ["01-failover"]
+    while "Next on the core path" in (last := read_cells("en", path[-1], "markdown")[-1]):
+        path.append(LINK.findall(last)[0])
+    assert [int(name[:2]) for name in path] == [1, 4, 5, 6, 7, 9, 10]
+
+
+def test_prerequisites_come_first_and_core_lessons_need_no_optional_one() -> None:
+    for lesson in LESSONS[1:]:
+        assert lesson.prerequisite is not None
+        assert lesson.prerequisite < lesson.number
+        assert get_lesson(lesson.prerequisite).is_core or not lesson.is_core
+
+
+def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
+    text = format_progress(load_exercises(), solve("failover/", "remote/"), "en")
+    assert "1 of 7 core lessons and 1 of" in text
+    assert LINK.findall(text) == ["01-failover", "19-remote", "04-screens"]
+    core = solve(*(f"{lesson.topic}/" for lesson in LESSONS if lesson.is_core))
+    assert LINK.findall(format_progress(load_exercises(), core, "en"))[-1] == "02-building"
+    assert "Continue" not in format_progress(load_exercises(), solve(""), "en")
+
+
+def test_progress_counts_an_exercise_once_it_is_solved(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def read_progress() -> str:
+        capsys.readouterr()
+        show_progress(lang="en")
+        return capsys.readouterr().out
+
+    monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
+    assert "Start with [Lesson 1" in read_progress()
+    panel = exercise("quorum/promise", lang="en")
+    panel.check()
+    assert "(09-quorum.ipynb) | 0 / 2 |" in read_progress()
+    panel.session.run("node1", "crm configure property no-quorum-policy=stop")
+    assert panel.check().done
+    assert "(09-quorum.ipynb) | 1 / 2 |" in read_progress()
+
+
+@pytest.mark.parametrize(("number", "message"), [(0, "Give a number from 1 to"), (15, "no initial cluster")])
+def test_start_lesson_rejects_other_numbers(number: int, message: str) -> None:
+    with pytest.raises(ValueError, match=message):
+        start_lesson(number)
