@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import astuple, dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from hasim.course.question import ClusterQuestion, is_correct
+from hasim.course.question import KINDS, ClusterQuestion, is_correct
 from hasim.session import Session
 from hasim.session.dataframes import build_frame
 
@@ -25,15 +25,16 @@ COLUMNS = {
 
 @dataclass(frozen=True, slots=True)
 class Prediction:
-    """An answer to a question, given at `time` (simulated seconds)."""
+    """An answer to a question, given at `time` (simulated seconds). `before` is a fork from that time."""
 
     question: ClusterQuestion
     answer: str
     time: float
+    before: Session | None = field(default=None, compare=False, repr=False)
 
     def grade(self, session: Session) -> "GradedPrediction":
         """Compare the answer with the session's current state."""
-        return GradedPrediction(self, self.question.solve(session, self.time), session.time)
+        return GradedPrediction(self, self.question.solve(session, self.before), session.time)
 
     def is_tied(self, session: Session) -> bool:
         """Return whether the predicted node lost only a scheduler tie-break."""
@@ -103,7 +104,9 @@ class PredictionLog:
         """Restore the output of `to_json`, skipping invalid rows."""
         for row in rows if isinstance(rows, list) else []:
             match row:
-                case [str(kind), str(resource), str(node), str(answer), int() | float() as time, *rest]:
+                case [str(kind), str(resource), str(node), str(answer), int() | float() as time, *rest] if (
+                    kind in KINDS
+                ):
                     prediction = Prediction(ClusterQuestion(kind, resource, node), answer, time)
                     match rest:
                         case [str(truth), int() | float() as revealed]:

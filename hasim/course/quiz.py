@@ -102,7 +102,7 @@ class QuizExercise:
     def solve(self) -> str:
         """Simulate the inputs on a new session and return the correct answer."""
         before = self.setup.create_session()
-        return self.question.solve(self.apply_inputs(before), before.time)
+        return self.question.solve(self.apply_inputs(before), before)
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Evaluate an answer.
@@ -127,7 +127,7 @@ class QuizExercise:
             return ExerciseResult(None)
         before = self.setup.create_session(lang)
         after = self.apply_inputs(before)
-        truth = self.question.solve(after, before.time)
+        truth = self.question.solve(after, before)
         feedback = translate("exercise.said", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
             return ExerciseResult(True, ((feedback, True),))

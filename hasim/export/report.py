@@ -200,6 +200,7 @@ def _format_output(step: Step, lang: str) -> str:
 
 
 def _format_prediction(row: PredictionRow, lang: str) -> tuple[str, ...]:
-    subject = translate(f"report.{row.kind}", lang, resource=row.resource, node=row.node)
+    name = translate("predict.subject" if row.resource else "predict.service", lang, resource=row.resource)
+    subject = translate(f"report.{row.kind}", lang, resource=row.resource, node=row.node, subject=name)
     verdict = translate("report.yes" if row.hit else "report.no", lang)
     return f"{row.predicted_at:.0f}", f"{row.revealed_at:.0f}", subject, row.answer, row.truth, verdict

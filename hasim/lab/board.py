@@ -206,8 +206,8 @@ class Board:
         Returns
         -------
         pandas.DataFrame
-            One row per prediction. `predicted_at`, `revealed_at`: simulated seconds. `kind`: "where", "fail_count" or
-            "online". `resource`, `node`: its subject. `answer`, `truth`: the predicted and the actual value. `hit`:
+            One row per prediction. `predicted_at`, `revealed_at`: simulated seconds. `kind`: the question, such as
+            "where". `resource`, `node`: its subject. `answer`, `truth`: the predicted and the actual value. `hit`:
             whether the prediction was right.
         """
         return self.controller.prediction_log.to_frame()

@@ -58,8 +58,9 @@ LABELS: Final = {
 class DetectionDelayQuestion(ClusterQuestion):
     """Asks how soon a monitor detects a failure."""
 
-    def solve(self, session: Session, since: float = 0.0) -> str:
-        """Classify the time from `since` to the first failed monitor."""
+    def solve(self, session: Session, before: Session | None = None) -> str:
+        """Classify the time from `before` to the first failed monitor."""
+        since = before.time if before else 0.0
         delays = (
             record.time / 1000 - since for record in session.records() if isinstance(record, MonitorFailureRecord)
         )

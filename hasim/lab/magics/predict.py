@@ -7,6 +7,7 @@ extension.
 from __future__ import annotations
 
 import os
+import re
 from html import escape
 from pathlib import Path
 from typing import Any
@@ -18,25 +19,19 @@ from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
 from hasim.course.predictions import GradedPrediction, Prediction
-from hasim.course.question import NOWHERE, SEVERAL, ClusterQuestion, format_answer, list_node_answers
+from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
+from hasim.session import Session
+from hasim.session.errors import UnknownNameError, check_name
 from hasim.views.palette import THEME
-from hasim.views.resource_hierarchy import list_primitives
 
-USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
+USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())
 PREDICT_ENV_VAR = "HASIM_PREDICT"
 """If set to ``off``, the cell runs immediately and prints the answer. For non-interactive runs."""
-FACTS = {
-    "where": ("check.fact.where", "check.fact.nowhere"),
-    "online": ("check.fact.online", "check.fact.none_online"),
-    "fail_count": ("check.fact.fail_count", ""),
-}
-"""The message keys for the correct answer, and for the answer "nowhere", by question kind."""
-COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
 UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
 RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
@@ -52,14 +47,23 @@ def predict(line: str, cell: str) -> None:
     Parameters
     ----------
     line : str
-        The question: ``where RESOURCE``, ``fail-count RESOURCE NODE`` or ``online NODE``.
+        The question about the state after the cell:
+
+        * ``where RESOURCE``, ``promoted RESOURCE``: the nodes on which a primitive runs, or is promoted.
+        * ``fail-count RESOURCE NODE``, ``score RESOURCE NODE``, ``role RESOURCE NODE``: that property on one node.
+        * ``highest-score RESOURCE``: the node with the highest score.
+        * ``online NODE``: the nodes that one node reports as online.
+        * ``quorum``, ``dc``: the nodes that have quorum, or act as DC.
+        * ``fenced``: the nodes that are fenced while the cell runs, including self-fencing.
+        * ``restarted``: the primitives that are stopped or restarted while the cell runs, except fence devices.
+        * ``downtime [RESOURCE]``: the total downtime of a resource or, by default, of the website for its client.
     cell : str
         Python code, or another cell magic such as ``%%on node1``.
 
     Raises
     ------
     IPython.core.error.UsageError
-        If the question is not one of the three forms.
+        If the question is invalid, or if it names a resource or node that neither exists nor appears in the cell.
 
     Examples
     --------
@@ -70,28 +74,22 @@ def predict(line: str, cell: str) -> None:
     >>> _ = use(Session("tutorial"))
     >>> predict("who httpd", "")
     Traceback (most recent call last):
-    IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE...
+    IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE | ...
     """
     view = kernel.CURRENT.view
     if view is None:
         kernel.get_session()  # Raises if there is no session either.
-    match line.split():
-        case ["where", resource]:
-            question = ClusterQuestion("where", resource)
-        case ["fail-count", resource, node]:
-            question = ClusterQuestion("fail_count", resource, node)
-        case ["online", node]:
-            question = ClusterQuestion("online", node=node)
-        case _:
-            raise UsageError(translate("magic.usage", kernel.get_session().lang, usage=USAGE))
+    question = parse_question(line, kernel.get_session().lang)
     run_pending_cell()
+    check_names(question, kernel.get_session(), cell)
     events = getattr(get_ipython(), "events", None)
     if events is not None and run_pending_cell not in events.callbacks["pre_run_cell"]:
         events.register("pre_run_cell", run_pending_cell)
     if os.environ.get(PREDICT_ENV_VAR) == "off":
+        before = kernel.get_session().fork("")
         _run(cell)
         session = kernel.get_session()
-        truth = question.solve(session)
+        truth = question.solve(session, before)
         print(format_question(question, session.lang), describe_truth(question, truth, session.lang))
         return
     _pending.append(PredictionPrompt(question, cell))
@@ -119,29 +117,35 @@ def _run(cell: str) -> None:
     CELL.is_running = in_cell
 
 
-def format_question(question: ClusterQuestion, lang: str) -> str:
-    """Format a question as a sentence."""
-    return translate(f"predict.{question.kind}", lang, resource=question.resource, node=question.node)
+def parse_question(line: str, lang: str) -> ClusterQuestion:
+    """Parse the first line of a ``%%predict`` cell, or raise UsageError."""
+    name, *values = line.split() or [""]
+    name = name.replace("-", "_")
+    arguments = KINDS[name].arguments.split() if name in KINDS else []
+    required = [argument for argument in arguments if not argument.startswith("[")]
+    if name not in KINDS or not len(required) <= len(values) <= len(arguments):
+        raise UsageError(translate("magic.usage", lang, usage=USAGE))
+    return ClusterQuestion(
+        name, **{key.strip("[]").lower(): value for key, value in zip(arguments, values, strict=False)}
+    )
 
 
-def list_choices(question: ClusterQuestion, nodes: tuple[str, ...], lang: str, *, is_clone: bool) -> dict[str, str]:
-    """Map each possible answer to its label.
-
-    With more than two nodes, all split-brain outcomes of a non-clone resource are offered as one answer.
-    """
-    answers = list(COUNTS) if question.kind == "fail_count" else list_node_answers(nodes)
-    if question.kind == "where" and not is_clone and len(nodes) > 2:
-        answers = [*(answer for answer in answers if "," not in answer), SEVERAL]
-    labels = {answer: format_answer(answer, lang) for answer in answers}
-    return labels | {NOWHERE: translate("predict.none", lang)} if question.kind == "online" else labels
-
-
-def describe_truth(question: ClusterQuestion, truth: str, lang: str) -> str:
-    """Format the correct answer as a clause."""
-    if not truth:
-        return translate("check.no_cluster", lang)
-    key, nodes = FACTS[question.kind][truth == NOWHERE], format_answer(truth, lang)
-    return translate(key, lang, resource=question.resource, node=question.node, count=truth, nodes=nodes)
+def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
+    """Raise UsageError for an unknown node or resource, unless the cell mentions it and so may create it."""
+    resource, words = question.resource, re.findall(r"[\w.-]+", cell)
+    try:
+        if question.node and question.node not in words:
+            check_name("node", question.node, session.machines, session.lang)
+        if not resource or resource in session.running():
+            return
+        timeline = session.timeline()
+        if resource not in timeline.resources and resource not in words:
+            check_name("resource", resource, timeline.resources, session.lang)
+    except UnknownNameError as error:
+        raise UsageError(str(error)) from None
+    if resource in timeline.resources and resource not in timeline.primitives and question.kind != "downtime":
+        names = ", ".join(timeline.primitives)
+        raise UsageError(translate("predict.not_primitive", session.lang, resource=resource, names=names))
 
 
 class AdvanceCellWidget(anywidget.AnyWidget):
@@ -163,7 +167,7 @@ class PredictionPrompt:
         controller = view.controller
         self._view, self._controller, self._lang = view, controller, controller.lang
         text = format_question(question, self._lang)
-        choices = list_choices(question, controller.session.nodes, self._lang, is_clone=self._is_clone())
+        choices = list_choices(question, controller.session, self._lang)
         self.result_id, self._record_id = uuid4().hex, uuid4().hex
         self._answer_html = ""
         self.cell_id = get_cell_id()
@@ -187,15 +191,6 @@ class PredictionPrompt:
         html = f'<div class="{classes}" lang="{self._lang}" style="display:none">{body}</div>'
         display_output({"text/plain": "", "text/html": html}, display_id=self._record_id, update=update)
 
-    def _is_clone(self) -> bool:
-        """Return whether the resource is part of a clone."""
-        cib = self._controller.session.cib()
-        primitives = list_primitives(cib) if cib else []
-        return any(
-            primitive.id == self._question.resource and any(parent.tag == "clone" for parent in primitive.parents)
-            for primitive in primitives
-        )
-
     def _create_button(self, label: str, answer: str) -> widgets.Button:
         choice = create_button(label, lambda: self.submit(answer))
         choice.add_class("hasim-predict-choice")
@@ -211,7 +206,7 @@ class PredictionPrompt:
             update_traits(choice, disabled=True)
         controller, log = self._controller, self._controller.prediction_log
         controller.clock_running = False  # The verdict needs the cluster to settle.
-        prediction = Prediction(self._question, answer, controller.session.time)
+        prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
         if answer:
             update_traits(self._buttons[answer], button_style="primary")
             log.add(prediction)

@@ -6,7 +6,7 @@ import pytest
 from IPython.core.error import UsageError
 
 from hasim.course.predictions import Prediction
-from hasim.course.question import ClusterQuestion, list_node_answers
+from hasim.course.question import ClusterQuestion, list_choices
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict
@@ -29,9 +29,9 @@ def test_online_question_uses_the_nodes_view(start: Session) -> None:
 @pytest.mark.parametrize(
     ("line", "ends"),
     [
-        ("where httpd", {"en": "httpd runs on node1", "ja": "httpd は node1 で動いています"}),
+        ("where httpd", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}),
         ("fail-count httpd node1", {"en": "is 0", "ja": "0 です"}),
-        ("online node2", {"en": "node2 sees node1 and node2 online", "ja": "オンラインなのは node1、node2 です"}),
+        ("online node2", {"en": "node2 reports node1 and node2 as online", "ja": "オンラインなのは node1、node2 です"}),
     ],
 )
 def test_non_interactive_mode_prints_answer(
@@ -51,7 +51,7 @@ def test_split_brain_is_among_choices(nodes: list[str]) -> None:
     configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
     session = Session("two-servers", nodes=nodes, configure=configuration)
     session.settle()
-    choices = predict.list_choices(ClusterQuestion("where", "db"), session.nodes, "en", is_clone=False)
+    choices = list_choices(ClusterQuestion("where", "db"), session, "en")
     for other in nodes[1:]:
         session.fault("cut", between=["node1", other])
     session.settle()
@@ -59,7 +59,7 @@ def test_split_brain_is_among_choices(nodes: list[str]) -> None:
     for answer in choices:
         prediction = Prediction(ClusterQuestion("where", "db"), answer, session.time)
         correct += [choices[answer]] if prediction.grade(session).hit else []
-    assert correct == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
+    assert correct == ["node1 and node2" if len(nodes) == 2 else "several nodes"]
 
 
 def test_unknown_question_raises(start: Session) -> None:
@@ -154,6 +154,36 @@ def test_node_with_an_equal_score_is_a_correct_answer() -> None:
         assert mark in prompt._describe_verdict(Prediction(question, answer, 0).grade(session))[0]
 
 
-def test_answers_cover_every_subset_of_few_nodes() -> None:
-    assert list_node_answers(("b", "a")) == ["nowhere", "a", "b", "a,b"]
-    assert len(list_node_answers(tuple(f"n{i}" for i in range(6)))) == 1 + 6 + 1
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("where htpd", "'htpd'.*httpd"),
+        ("score httpd node3", "'node3'"),
+        ("downtime wbe", "'wbe'"),
+        ("promoted web", "web is not a primitive.*httpd"),
+        ("quorum node1", "Usage"),
+        ("score httpd", "Usage"),
+        ("", "Usage"),
+    ],
+)
+def test_invalid_question_raises_before_the_cell_runs(
+    start: Session, monkeypatch: pytest.MonkeyPatch, line: str, message: str
+) -> None:
+    monkeypatch.setenv(predict.PREDICT_ENV_VAR, "off")
+    monkeypatch.setattr(predict, "_run", pytest.fail)
+    Board(start.fork(""))
+    with pytest.raises(UsageError, match=message):
+        predict.predict(line, "session.kill('httpd')")
+
+
+def test_question_may_name_a_resource_that_the_cell_creates(start: Session) -> None:
+    predict.check_names(ClusterQuestion("where", "db"), start, "crm configure primitive db Dummy")
+    predict.check_names(ClusterQuestion("downtime", "web"), start, "")
+
+
+def test_prompt_counts_only_the_events_of_its_cell(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    board = Board(start.fork(""))
+    board.session.kill("httpd")
+    monkeypatch.setattr(predict, "_run", lambda _: board.session.wait(30))
+    predict.PredictionPrompt(ClusterQuestion("downtime"), "").submit("0")
+    assert board.predictions()[["truth", "hit"]].to_numpy().tolist() == [["0", True]]

@@ -4,8 +4,8 @@ import pytest
 
 from tests.support.lesson_runner import LessonRunner, get_cell_output
 
-RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で動いています"}
-NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いていません"}
+RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で稼働しています"}
+NOWHERE = {"en": "httpd is not running on any node", "ja": "httpd はどのノードでも稼働していません"}
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("ja", marks=pytest.mark.slow)])

@@ -8,13 +8,13 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 @pytest.mark.slow
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "03-installation.ipynb")
-    assert "node1 sees no node online" in get_cell_output(notebook, "empty")
+    assert "node1 reports no nodes as online" in get_cell_output(notebook, "empty")
     empty = get_cell_output(notebook, "look-empty")
     assert "1 received" in empty
     assert "active\nactive" in empty
     assert "Unable to start votequorum" in empty
     for cell in ("firewall", "keys", "blackout"):
-        assert "node1 sees node1 online" in get_cell_output(notebook, cell)
+        assert "node1 reports node1 as online" in get_cell_output(notebook, cell)
     assert "1 received" in get_cell_output(notebook, "look-firewalled")
     assert "high-availability" not in get_cell_output(notebook, "look-firewalled")
     sums = [

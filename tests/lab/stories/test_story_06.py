@@ -11,7 +11,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     expected = {
         "order": "app runs on node3",
         "stop-app": "db runs on node2",
-        "stop-db": "app runs nowhere",
+        "stop-db": "app is not running on any node",
         "ban-app": "db runs on node3",
         "stop-group": "app runs on node1",
     }

@@ -12,7 +12,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
         "cut": "vip runs on node1 and node2",
         "merge": "vip runs on node2",
         "unplug": "db runs on node1",
-        "alone": "vip runs nowhere",
+        "alone": "vip is not running on any node",
     }
     assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
     assert get_cell_output(notebook, "device-cut").split("vip runs on ")[1].strip() in ("node1", "node2")

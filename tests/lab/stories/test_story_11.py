@@ -10,7 +10,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "11-maintenance.ipynb")
     expected = {
         "online": "httpd runs on node2",
-        "kill-unseen": "httpd runs nowhere",
+        "kill-unseen": "httpd is not running on any node",
         "end-maintenance": "the fail count of httpd on node2 is 1",
         "stop-software": "vip runs on node1 and node2",
     }

@@ -1,0 +1,110 @@
+"""The quantities that questions ask about, computed from a session and an earlier state of it."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from hasim.cib import INFINITY
+from hasim.pacemaker.http_client import OK, find_client_outages, find_floating_address, request_page
+from hasim.pacemaker.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
+from hasim.pacemaker.world import MutableCluster
+from hasim.session import Session
+from hasim.session.timeline import PlacementInterval
+from hasim.views.cluster import FENCE
+from hasim.views.resource_hierarchy import list_primitives
+from hasim.views.scores import build_score_matrix
+
+RECOVERY_WAIT: Final = 1200
+"""How long to wait for an automatic recovery, in seconds. It exceeds the default ``cluster-recheck-interval``."""
+
+
+def list_quorate_nodes(session: Session) -> list[str]:
+    """List the nodes on which Corosync has quorum."""
+    world = session.world
+    states = {node: world.stacks[node].corosync for node in session.nodes if world.machines[node].on}
+    return [node for node, corosync in states.items() if corosync is not None and corosync.quorate]
+
+
+def list_dc_nodes(session: Session) -> list[str]:
+    """List the nodes that act as DC. Each partition has its own."""
+    return [node for node in session.nodes if (view := session.view(node)) is not None and view.dc == node]
+
+
+def list_promoted_nodes(session: Session, resource: str) -> list[str]:
+    """List the nodes on which a primitive actually runs in the promoted role."""
+    current = (row for row in session.timeline().placement if row.end is None)
+    return [row.node for row in current if (row.resource, row.role) == (resource, "Promoted")]
+
+
+def list_fenced_nodes(session: Session, before: Session | None) -> list[str]:
+    """List the nodes that were fenced, or that fenced themselves, after `before`."""
+    records = session.records()[len(before.records()) if before else 0 :]
+    fenced = [record.target for record in records if isinstance(record, FenceSuccessRecord)]
+    return fenced + [record.node for record in records if isinstance(record, WatchdogRecord | PanicRecord)]
+
+
+def list_running_services(session: Session) -> list[str]:
+    """List the running primitives other than fence devices."""
+    cib, running = session.cib(), session.running()
+    primitives = list_primitives(cib) if cib is not None else []
+    return [primitive.id for primitive in primitives if primitive.kind != FENCE and running.get(primitive.id)]
+
+
+def list_stopped_services(session: Session, before: Session | None) -> list[str]:
+    """List the services running in `before` of which an instance has stopped since, even if it started again."""
+    stops = _find_stops(session) - (_find_stops(before) if before else set())
+    services = list_running_services(before) if before else session.timeline().primitives
+    return [service for service in services if any(stop.resource == service for stop in stops)]
+
+
+def _find_stops(session: Session) -> set[PlacementInterval]:
+    rows = session.timeline().placement
+    # A promotion or demotion also ends an interval, but the next one starts at the same time.
+    starts = {(row.resource, row.node, row.start) for row in rows if row.start != row.end}
+    return {row for row in rows if row.end is not None and (row.resource, row.node, row.end) not in starts}
+
+
+def read_scores(session: Session, resource: str) -> dict[str, int] | None:
+    """Return a primitive's final score on each node, or None if no cluster is running.
+
+    For a clone, this is the highest score of any instance.
+    """
+    matrix = build_score_matrix(session)
+    if matrix is None:
+        return None
+    rows = [scores for name, scores in matrix.scores.items() if name.partition(":")[0] == resource]
+    return {node: max((row.get(node, -INFINITY) for row in rows), default=-INFINITY) for node in matrix.nodes}
+
+
+def measure_outage(session: Session, before: Session | None, resource: str = "") -> float | None:
+    """Return the seconds of downtime after `before`, or None if the cluster does not recover by itself.
+
+    Without `resource`, this is the web client's view, or that of all services if no page is served.
+    """
+    outages = _list_outages(session, resource)
+    if any(end is None for _, end in outages):
+        future = session.fork("")
+        future.wait(RECOVERY_WAIT)
+        outages = _list_outages(future, resource)
+    total, counted_until = 0.0, before.time if before else 0.0
+    for start, end in outages:
+        if end is None:
+            return None
+        total += max(0.0, end - max(start, counted_until))
+        counted_until = max(counted_until, end)
+    return total
+
+
+def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
+    if not resource and (outages := find_client_outages(session.records())):
+        return [(outage.start, outage.end) for outage in outages]
+    if not resource and _is_client_served(session):
+        return []
+    timeline = session.timeline()
+    return [(row.start, row.end) for row in timeline.select_outages([resource] if resource else timeline.services)]
+
+
+def _is_client_served(session: Session) -> bool:
+    cluster = MutableCluster(session.world)
+    address = find_floating_address(cluster)
+    return bool(address) and request_page(cluster, address).seen == OK
