@@ -46,52 +46,52 @@ def recovers_rare_crashes_in_place(session: Session) -> bool:
 
 FORGIVE: Final = TaskExercise(
     name="failures/forgive",
-    title=Message("Exercise 1: forgive, but not everything"),
+    title=Message("Exercise 1: Let old failures expire"),
     text=Message(
-        "A leak makes httpd crash about once a day. Each crash is repaired in place within seconds, but every third day "
-        "the site fails over for nothing. Until the leak is fixed: let the cluster forget a failure after **an hour**. "
-        "Three crashes in quick succession must still lead to a failover, as today."
+        "A memory leak makes httpd crash about once a day. The cluster restarts it within seconds, but "
+        "every third crash causes an unnecessary failover. Configure the cluster so that a failure "
+        "expires after **one hour**. Three crashes in quick succession must still cause a failover."
     ),
     goals=(
         TaskGoal(Message("httpd runs on node1"), lambda s: get_site_node(s) == "node1"),
         TaskGoal(
-            Message("one crash a day is always repaired in place"),
+            Message("one crash a day never causes a failover"),
             recovers_rare_crashes_in_place,
         ),
         TaskGoal(
-            Message("a failure is remembered for half an hour, and forgotten after an hour"),
+            Message("a failure still counts after 30 minutes and expires after an hour"),
             expires_failures,
         ),
-        TaskGoal(Message("three crashes in a row lead to node2"), fails_over),
+        TaskGoal(Message("three crashes in a row cause a failover to node2"), fails_over),
     ),
     misconceptions=(
         Misconception(
             "forgets-too-fast",
             lambda s: get_fail_count(simulate(s, kill_httpd("node1")[0], {"wait": HOUR / 2}), "httpd", "node1") == 0,
             Message(
-                "The cluster forgets, but so fast that it is gone within half an hour. In which unit is the number that "
-                "you gave?"
+                "Failures now expire in less than 30 minutes. Check the unit of your value: a number without a "
+                "unit means seconds."
             ),
         ),
         Misconception(
             "threshold-instead",
             lambda s: not fails_over(s),
             Message(
-                "Now three crashes in quick succession no longer lead to a failover: you have changed how many failures "
-                "are too many. The question was how long they count."
+                "Three crashes in a row no longer cause a failover. Keep the migration threshold at 3, and change "
+                "how long a failure counts instead."
             ),
         ),
         Misconception(
             "remembers-too-long",
             lambda s: get_meta_attribute(s, "httpd", "failure-timeout") not in ("", "0") and not expires_failures(s),
-            Message("There is a time limit, but after an hour the failure still counts."),
+            Message("The failure timeout is too long. A failure still counts after an hour."),
         ),
         Misconception(
             "never-forgets",
             lambda s: get_meta_attribute(s, "httpd", "failure-timeout") in ("", "0"),
             Message(
-                "Nothing tells the cluster when to forget: a count stays until somebody cleans it up. You could clean up by "
-                "hand every day, but the cluster can do it for you."
+                "Failures do not expire yet, so the fail count remains until you clean it up. Set the "
+                "meta-attribute that clears it automatically."
             ),
         ),
     ),
@@ -101,10 +101,11 @@ BREAK_HTTPD: Final = "echo BrokenDirective on >> /etc/httpd/conf/httpd.conf"
 
 BOTH_BROKEN: Final = QuizExercise(
     name="failures/both-broken",
-    title=Message("Exercise 2: the careful rollout"),
+    title=Message("Exercise 2: The same error on both nodes"),
     text=Message(
-        "The same mistake was copied into Apache's configuration on **both** nodes. Everything runs, no failures are "
-        "counted. Then httpd crashes on node1, once. migration-threshold is 3. Where will httpd run when all has settled?"
+        "The same error has been copied into the Apache configuration on **both** nodes. All resources "
+        "are still running, every fail count is 0, and `migration-threshold` is 3. Now httpd crashes once "
+        "on node1. Where does httpd run after the cluster settles?"
     ),
     setup=ExerciseSetup(inputs=({"at": "node1", "run": BREAK_HTTPD}, {"at": "node2", "run": BREAK_HTTPD})),
     inputs=kill_httpd("node1"),
@@ -114,14 +115,16 @@ BOTH_BROKEN: Final = QuizExercise(
             "a-crash-is-restarted",
             lambda before, after: get_location(before, "httpd"),
             Message(
-                "The crash itself counts only 1 of 3. But to be repaired, httpd has to start. What does a failed start "
-                "count?"
+                "The crash adds only 1 to the fail count, but the cluster then has to start httpd again. What "
+                "does a failed start do to the fail count?"
             ),
         ),
         Distractor(
             "the-other-is-fine",
             lambda before, after: get_peer(get_location(before, "httpd")),
-            Message("It will be tried there. What will the start find in the configuration file of that node?"),
+            Message(
+                "The cluster does try to start httpd on node2. Can it start with the configuration file on that node?"
+            ),
         ),
     ),
 )
@@ -148,11 +151,12 @@ def has_failed_again(session: Session) -> bool:
 
 UNBLOCK: Final = TaskExercise(
     name="failures/unblock",
-    title=Message("Exercise 3: blocked"),
+    title=Message("Exercise 3: Recover a blocked resource"),
     text=Message(
-        "`batch` needs 15 seconds to stop, and was given 10. Somebody put node1 on standby, the stop failed, and now "
-        "`batch` is blocked on node1. Bring it to node2 in good health, let node1 work again, and see to it that the next "
-        "standby does not end the same way. At no moment may it run twice."
+        "`batch` takes 15 seconds to stop, but its stop timeout is 10 seconds. When node1 was put in "
+        "standby mode, the stop failed, and `batch` is now blocked there. Get `batch` running on node2, "
+        "clear its failures, and bring node1 back online. Also make sure that the stop succeeds the next "
+        "time a node is put in standby mode. `batch` must never run on both nodes at once."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -172,9 +176,9 @@ UNBLOCK: Final = TaskExercise(
             Message("both nodes are online"),
             lambda s: all(get_node_state(s, node) == "online" for node in s.nodes),
         ),
-        TaskGoal(Message("the next standby works"), moves_on_standby),
+        TaskGoal(Message("batch moves the next time its node is put in standby mode"), moves_on_standby),
         TaskGoal(
-            Message("batch never ran twice"),
+            Message("batch never ran on both nodes at once"),
             lambda s: not was_multiple_active(s, "batch"),
         ),
     ),
@@ -182,7 +186,7 @@ UNBLOCK: Final = TaskExercise(
         Misconception(
             "node-left-out",
             lambda s: get_node_state(s, "node1") == "standby" and get_location(s, "batch") == "node2",
-            Message("batch is where it should be. But if node2 dies now, who is there to take over?"),
+            Message("batch runs on node2, but node1 is still in standby mode and cannot take over if node2 fails."),
         ),
         Misconception(
             "cleanup-alone",
@@ -190,14 +194,16 @@ UNBLOCK: Final = TaskExercise(
                 has_failed_again(s) or (not moves_on_standby(s) and get_fail_count(s, "batch", "node1") < INFINITY)
             ),
             Message(
-                "The failure was forgotten, but its cause is not removed: each stop has as little time as the last."
+                "A cleanup clears the failure but does not fix its cause. The stop operation still takes longer "
+                "than its timeout."
             ),
         ),
         Misconception(
             "repaired-not-told",
             lambda s: get_fail_count(s, "batch", "node1") >= INFINITY,
             Message(
-                "The cluster still believes that the stop has failed, and will touch nothing. Who tells it to look again?"
+                "The failed stop is still recorded, so batch remains blocked. After you fix the cause, clear the "
+                "failure."
             ),
         ),
     ),

@@ -44,19 +44,20 @@ def bans_by_rule(session: Session) -> bool:
 
 BEST: Final = TaskExercise(
     name="network/best",
-    title=Message("Exercise 1: the better connected"),
+    title=Message("Exercise 1: Prefer the connected node"),
     text=Message(
-        "The cluster of lesson 1 once more, with its rule. Change it so that the site always goes to the node that reaches "
-        "the gateway, **and** keeps running where it is when nobody reaches it. (*Check* tries both, on both nodes.)"
+        "This cluster bans the website from any node that cannot reach the gateway. Change the "
+        "configuration so that the website moves to a node that can reach the gateway **and** keeps "
+        "running when no node can. *Check* tests both cases."
     ),
     goals=(
-        TaskGoal(Message("the site runs"), lambda s: bool(get_site_node(s))),
+        TaskGoal(Message("the website is running"), lambda s: bool(get_site_node(s))),
         TaskGoal(
-            Message("it leaves a node that loses the gateway"),
+            Message("the website leaves a node that cannot reach the gateway"),
             follows_connectivity,
         ),
         TaskGoal(
-            Message("it runs on when nobody reaches the gateway"),
+            Message("the website keeps running when no node can reach the gateway"),
             survives_gateway_loss,
         ),
     ),
@@ -65,28 +66,32 @@ BEST: Final = TaskExercise(
             "never-instead-of-better-not",
             lambda s: follows_connectivity(s) and not survives_gateway_loss(s),
             Message(
-                "When the gateway dies, the rule still says never, to every node. What would say: rather the other one?"
+                "When the gateway fails, the rule still bans the website from every node. Replace the ban with a "
+                "preference for the node that can reach the gateway."
             ),
         ),
         Misconception(
             "no-rule-no-eyes",
             lambda s: not list_constraints(s, "rsc_location", "web") and not follows_connectivity(s),
-            Message("The site no longer stops, but nothing listens to the attribute any more, either."),
+            Message(
+                "The website no longer stops, but it does not move either, because no constraint uses the "
+                "connectivity attribute. Add a rule that does."
+            ),
         ),
         Misconception(
             "limit-never-reached",
             lambda s: survives_gateway_loss(s) and not follows_connectivity(s) and bans_by_rule(s),
             Message(
-                "The rule still says never below its limit. Which number does a node have that has lost the gateway and "
-                "nothing else?"
+                "The rule bans a node only if its attribute is below the limit in the rule. What is the value on "
+                "a node that can reach every host except the gateway?"
             ),
         ),
         Misconception(
             "stickier-than-the-net",
             lambda s: survives_gateway_loss(s) and not follows_connectivity(s),
             Message(
-                "The wish is there, but it is outbid when it comes to leaving. Add up what keeps the site where it is: "
-                "every member of the group counts."
+                "The location preference is not strong enough to overcome stickiness. Compare it with the total "
+                "stickiness of all members of the group."
             ),
         ),
     ),
@@ -94,11 +99,12 @@ BEST: Final = TaskExercise(
 
 FLICKER: Final = QuizExercise(
     name="network/flicker",
-    title=Message("Exercise 2: a flicker"),
+    title=Message("Exercise 2: A brief loss of connectivity"),
     text=Message(
-        "The cluster of lesson 1: `ping` is monitored every 10 seconds, three pings a round, `dampen=5s`. The site runs on "
-        "node1, and resource-stickiness is INFINITY. node1 loses the gateway for **one minute**, then reaches it again. "
-        "Where is the site ten minutes later?"
+        "The website runs on node1, and a rule bans it from any node that cannot reach the gateway. "
+        "`ping` has a monitor interval of 10 seconds and `dampen=5s`, and `resource-stickiness` is "
+        "INFINITY. node1 cannot reach the gateway for **one minute**, and then the connection is "
+        "restored. Where does the website run ten minutes later?"
     ),
     inputs=(
         lose_gateway("node1"),
@@ -112,13 +118,16 @@ FLICKER: Final = QuizExercise(
             "resources-go-home",
             lambda before, after: get_location(before, "vip"),
             Message(
-                "When node1 is allowed again: what does INFINITY say about leaving the node where the site runs by then?"
+                "One minute is long enough to cause a failover. With a stickiness of INFINITY, does the website "
+                "move again when node1 recovers?"
             ),
         ),
         Distractor(
             "lost-means-stopped",
             lambda before, after: "nowhere",
-            Message("The rule forbids the nodes that do not reach the gateway. Which one still did?"),
+            Message(
+                "The rule bans only the nodes that cannot reach the gateway. Which node could reach it the whole time?"
+            ),
         ),
     ),
 )

@@ -25,11 +25,12 @@ PARTITION: Final = tuple(
 
 FIVE_NODES: Final = QuizExercise(
     name="quorum/five",
-    title=Message("Exercise 1: five nodes"),
+    title=Message("Exercise 1: Partition a five-node cluster"),
     text=Message(
-        "Five nodes, `no-quorum-policy` is not set, no fencing. `db` likes node1 best and runs there. The switch between "
-        "the rooms fails: node1 and node2 still hear each other, and so do node3, node4 and node5, but not across. "
-        "On how many nodes does `db` run when all has settled, and on which?"
+        "A five-node cluster has no fencing and uses the default `no-quorum-policy`. `db` prefers node1 "
+        "and runs there. A network switch fails and splits the cluster into two partitions, one with "
+        "node1 and node2 and the other with node3, node4, and node5. Where does `db` run after the "
+        "cluster settles?"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": QUORUM_CONFIG}),
     inputs=(*PARTITION, {"settle": True}),
@@ -39,17 +40,23 @@ FIVE_NODES: Final = QuizExercise(
         Distractor(
             "who-runs-it-keeps-it",
             lambda before, after: "node1",
-            Message("It runs there, it likes to be there, and it works there. Count the votes of that side."),
+            Message(
+                "A location preference does not help in a partition without quorum. Count the votes in the "
+                "partition that contains node1."
+            ),
         ),
         Distractor(
             "both-sides-run-it",
             lambda before, after: "node1,node3",
-            Message("That would be a split brain. What does a side without quorum do, if nobody has set a policy?"),
+            Message("That would be a split brain. What does a partition without quorum do by default?"),
         ),
         Distractor(
             "a-cut-stops-all",
             lambda before, after: NOWHERE,
-            Message("One side stops, yes. Is there a side with more than half of five?"),
+            Message(
+                "Only a partition without quorum stops its resources. Does either partition have more than half "
+                "of the five votes?"
+            ),
         ),
     ),
 )
@@ -76,18 +83,19 @@ def survives_node_loss(session: Session) -> bool:
 
 PROMISE: Final = TaskExercise(
     name="quorum/promise",
-    title=Message("Exercise 2: one copy"),
+    title=Message("Exercise 2: Prevent split brain"),
     text=Message(
-        "Three nodes, and a configuration that was copied from a two-node tutorial. Whenever one node is cut off, `db` "
-        "runs twice. Change the cluster so that it never runs twice, and still runs somewhere when any single node is cut "
-        "off or dies. (*Check* tries every node, both ways.)"
+        "The configuration of this three-node cluster was copied from a two-node tutorial. If the node "
+        "that runs `db` is disconnected, `db` ends up running on two nodes. Change the configuration so "
+        "that `db` runs on exactly one node after any single node is disconnected or loses power. *Check* "
+        "tests both faults on every node."
     ),
     setup=ExerciseSetup(
         "two-servers", ({"settle": True},), {"nodes": ["node1", "node2", "node3"], "configure": IGNORE_QUORUM_CONFIG}
     ),
     goals=(
-        TaskGoal(Message("db runs now"), lambda s: len(list_locations(s, "db")) == 1),
-        TaskGoal(Message("db never runs twice"), is_never_multiple_active),
+        TaskGoal(Message("db is running on one node"), lambda s: len(list_locations(s, "db")) == 1),
+        TaskGoal(Message("disconnecting a node does not leave db running on two nodes"), is_never_multiple_active),
         TaskGoal(Message("db survives the loss of any node"), survives_node_loss),
     ),
     misconceptions=(
@@ -95,21 +103,25 @@ PROMISE: Final = TaskExercise(
             "frozen-copy",
             lambda s: get_cluster_option(s, "no-quorum-policy") == "freeze" and not is_never_multiple_active(s),
             Message(
-                "A frozen side starts nothing new, but it goes on with what it has. What does it have, and what does the "
-                "other side do?"
+                "With freeze, a partition without quorum keeps running the resources that it already has, while "
+                "the other partition starts them too. Choose a policy that stops them."
             ),
         ),
         Misconception(
             "nobody-may",
             lambda s: is_never_multiple_active(s) and not survives_node_loss(s),
             Message(
-                "Never twice, but sometimes not at all: now something keeps db from running on the side that may act."
+                "db no longer runs on two nodes, but after some faults it does not run at all. Look for a setting "
+                "that keeps it from starting in the partition that has quorum."
             ),
         ),
         Misconception(
             "still-ignoring",
             lambda s: get_cluster_option(s, "no-quorum-policy") == "ignore",
-            Message("Every side still acts as if it had quorum. With three nodes, who would have it after a cut?"),
+            Message(
+                "The cluster still ignores quorum, so every partition runs db. Check the cluster property that "
+                "controls what a partition without quorum does."
+            ),
         ),
     ),
 )

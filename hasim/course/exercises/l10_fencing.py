@@ -53,23 +53,24 @@ def is_fencing_enabled(session: Session) -> bool:
 
 BUILD: Final = TaskExercise(
     name="fencing/build",
-    title=Message("Exercise 1: one copy, whatever happens"),
+    title=Message("Exercise 1: Configure fencing"),
     text=Message(
-        "The cluster of lesson 1, as it is found in the wild: no fencing, quorum ignored. At 192.168.0.250 there is a "
-        "power switch of the kind `fence_apc`: outlet 1 is node1, outlet 2 is node2, user and password are `apc`. Make the "
-        "cluster such that a cut between the nodes never leads to two copies of the site, that it comes to rest afterwards, "
-        "and that the site survives the loss of its node. (*Check* tries it all.)"
+        "This cluster has no fencing and ignores quorum. A power switch at 192.168.0.250 works with the "
+        "`fence_apc` agent. Outlet 1 powers node1, outlet 2 powers node2, and the username and password "
+        "are both `apc`. Configure fencing so that a network partition never causes a split brain and the "
+        "cluster settles afterward. The website must also fail over if its node loses power. *Check* "
+        "tests both faults."
     ),
     goals=(
-        TaskGoal(Message("the site runs"), lambda s: bool(get_site_node(s))),
-        TaskGoal(Message("a cut never leads to two copies"), keeps_one_copy),
-        TaskGoal(Message("after a cut the cluster comes to rest"), settles_after_cut),
+        TaskGoal(Message("the website is running"), lambda s: bool(get_site_node(s))),
+        TaskGoal(Message("a network partition does not cause a split brain"), keeps_one_copy),
+        TaskGoal(Message("the cluster settles after a network partition"), settles_after_cut),
         TaskGoal(
-            Message("the site survives the loss of its node"),
+            Message("the website fails over if its node loses power"),
             fails_over,
         ),
         TaskGoal(
-            Message("the power switch is in charge"),
+            Message("fencing is enabled and uses the power switch"),
             lambda s: is_fencing_enabled(s) and "fence_apc" in list_fence_agents(s),
         ),
     ),
@@ -81,40 +82,45 @@ BUILD: Final = TaskExercise(
                 and bool({"fence_dummy", "null"} & set(list_fence_agents(s)))
                 and not keeps_one_copy(s)
             ),
-            Message("The device says that it has fenced, and the cluster believes it. Did anything lose its power?"),
+            Message(
+                "This fence agent reports success without powering off the node, so a split brain is still "
+                "possible. Use the agent for the power switch."
+            ),
         ),
         Misconception(
             "shooting-for-ever",
             lambda s: is_fencing_enabled(s) and bool(list_fence_agents(s)) and not settles_after_cut(s),
             Message(
-                "They shoot at each other for ever: the one that comes back is alone, and acts as if that did not "
-                "matter. What makes it think so?"
+                "The nodes keep fencing each other. After a reboot, the fenced node has no quorum but fences the "
+                "other node anyway. Which cluster property allows that?"
             ),
         ),
         Misconception(
             "never-switched-on",
             lambda s: bool(list_fence_agents(s)) and not is_fencing_enabled(s),
-            Message("There is a device, but the cluster is told not to use any."),
+            Message("A fence device is configured, but fencing is still disabled in the cluster properties."),
         ),
         Misconception(
             "cannot-fence",
             lambda s: is_fencing_enabled(s) and not fails_over(s),
             Message(
-                "The cluster wants to fence and cannot, so the lost node stays unclean and nothing is started. Which node "
-                "can your device fence, and by which plug? Ask stonith_admin."
+                "Fencing fails, so the lost node remains UNCLEAN and its resources are not recovered. Check that "
+                "the device maps each node to an outlet. stonith_admin can list the devices that are able to "
+                "fence a node."
             ),
         ),
         Misconception(
             "stop-without-fencing",
             lambda s: not list_fence_agents(s) and get_cluster_option(s, "no-quorum-policy") != "ignore",
-            Message("You have changed what a side without quorum does. But with two_node, is there a side without?"),
+            Message(
+                "Changing no-quorum-policy is not enough. With two_node, both nodes keep quorum during a network "
+                "partition, so you also need a fence device."
+            ),
         ),
         Misconception(
             "nothing-to-fence-with",
             lambda s: not list_fence_agents(s),
-            Message(
-                "There is nothing yet with which a node could be switched off. First the device, then the permission."
-            ),
+            Message("No fence device is configured. Create one first, and then enable fencing."),
         ),
     ),
 )
@@ -126,11 +132,11 @@ ADD_FENCE_DEVICE: Final = (
 
 UNREACHABLE: Final = QuizExercise(
     name="fencing/unreachable",
-    title=Message("Exercise 2: the cable in the cellar"),
+    title=Message("Exercise 2: An unreachable fence device"),
     text=Message(
-        "Fencing is configured, with the power switch as its only device, and it worked when it was tested. Last week "
-        "somebody unplugged the switch's network cable. Now node1, where the site runs, loses power. Where does `vip` run "
-        "when all has settled?"
+        "Fencing is enabled, and a power switch is the only fence device. It worked when it was tested, "
+        "but its network cable has since been unplugged. Now node1, which runs the website, loses power. "
+        "Where does `vip` run after the cluster settles?"
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -148,13 +154,17 @@ UNREACHABLE: Final = QuizExercise(
             "lost-is-dead",
             lambda before, after: get_peer(get_location(before, "vip")),
             Message(
-                "You know that node1 is off. What does node2 know, and what must it be sure of before it starts anything?"
+                "node2 cannot tell a power failure from a network partition. What has to succeed before it can "
+                "take over the resources?"
             ),
         ),
         Distractor(
             "what-the-screen-says",
             lambda before, after: get_location(before, "vip"),
-            Message("crm_mon on node2 will say so, with a word behind it. But the machine has no power."),
+            Message(
+                "crm_mon on node2 does show vip on node1, marked UNCLEAN. That is only the last known state, "
+                "because node1 has no power."
+            ),
         ),
     ),
 )

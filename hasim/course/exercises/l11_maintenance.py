@@ -31,22 +31,23 @@ def is_unmanaged(session: Session) -> bool:
 
 REBOOT: Final = TaskExercise(
     name="maintenance/reboot",
-    title=Message("Exercise 1: a new kernel"),
+    title=Message("Exercise 1: Reboot a node"),
     text=Message(
-        "node1, where the site runs, needs a reboot. Do it so that visitors of the site miss at most two seconds, and "
-        "leave both nodes ready for the next failure."
+        "The website runs on node1, which needs a reboot after a kernel update. Reboot it with no more "
+        "than two seconds of downtime. When you finish, either node must be able to take over from the "
+        "other."
     ),
     goals=(
         TaskGoal(
-            Message("node1 was rebooted and is up"),
+            Message("node1 has been rebooted and is up"),
             lambda s: predicates.has_rebooted(s, "node1"),
         ),
         TaskGoal(
-            Message("visitors missed two seconds at most"),
+            Message("the website was down for no more than two seconds"),
             lambda s: predicates.measure_downtime(s) <= MAX_DOWNTIME,
         ),
         TaskGoal(
-            Message("the site runs on one node"),
+            Message("the website runs on exactly one node"),
             lambda s: bool(predicates.get_site_node(s)),
         ),
         TaskGoal(Message("both nodes may run things"), predicates.are_all_online),
@@ -60,34 +61,38 @@ REBOOT: Final = TaskExercise(
             "two-at-once",
             had_duplicate_address,
             Message(
-                "For a while two machines answered for the same address: the cluster software ended on a node whose "
-                "services went on."
+                "Both nodes held the virtual IP address for a while, because the cluster software stopped on a "
+                "node whose resources kept running. Start over, and move the website before the reboot."
             ),
         ),
         Misconception(
             "pulled-the-rug",
             lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
             Message(
-                "The site was still on node1 when it went down, and the other node had to find that out first. Time is "
-                "gone that no later step brings back: start over, and move the site before."
+                "The website was down for too long. If node1 goes down while it runs the website, node2 has to "
+                "detect that before it can take over. Start over, and move the website before the reboot."
             ),
         ),
         Misconception(
             "left-in-standby",
             lambda s: predicates.has_rebooted(s, "node1") and not predicates.are_all_online(s),
-            Message("node1 is up, but the cluster may not use it. If node2 dies tonight, what happens?"),
+            Message(
+                "node1 has rebooted, but it cannot run resources yet. Bring it back online so that it can take "
+                "over if node2 fails."
+            ),
         ),
         Misconception(
             "order-left-behind",
             lambda s: predicates.has_rebooted(s, "node1") and bool(predicates.list_cli_constraints(s)),
             Message(
-                "The site was moved by an order, and the order is still in force. If node2 dies tonight, may node1 take over?"
+                "The constraint that moved the website is still in the configuration and can affect the next "
+                "failover. Remove it."
             ),
         ),
         Misconception(
             "not-yet-rebooted",
             lambda s: predicates.get_location(s, "httpd") == "node2" and not predicates.has_rebooted(s, "node1"),
-            Message("The site is out of the way. Now the machine itself."),
+            Message("The website has moved to node2. You can now reboot node1."),
         ),
     ),
 )
@@ -101,10 +106,11 @@ STOP_IN_MAINTENANCE: Final = (
 
 SOFTWARE: Final = QuizExercise(
     name="maintenance/software",
-    title=Message("Exercise 2: just a quick update"),
+    title=Message("Exercise 2: Stop the cluster software on one node"),
     text=Message(
-        "The site runs on node1. An administrator puts node1 (only node1) into maintenance and stops Pacemaker and "
-        "Corosync there, for an update. Where does httpd **truly** run then?"
+        "The website runs on node1. To install an update, an administrator puts only node1 in maintenance "
+        "mode and then stops Pacemaker and Corosync on it. Where is httpd **actually** running "
+        "afterward?"
     ),
     inputs=STOP_IN_MAINTENANCE,
     choices=("node1", "node2", "node1,node2", NOWHERE),
@@ -113,25 +119,28 @@ SOFTWARE: Final = QuizExercise(
         Distractor(
             "maintenance-protects",
             lambda before, after: predicates.get_location(before, "httpd"),
-            Message("It does go on there. But what does the other node know, once node1 has taken its leave?"),
+            Message("httpd does keep running on node1. But what does node2 do after node1 leaves the cluster?"),
         ),
         Distractor(
             "stopping-stops-all",
             lambda before, after: next(
                 node for node in before.nodes if node != predicates.get_location(before, "httpd")
             ),
-            Message("Stopping Pacemaker normally stops the resources first. What did maintenance say about that?"),
+            Message(
+                "Pacemaker normally stops a node's resources before it shuts down. Does it do so on a node in "
+                "maintenance mode?"
+            ),
         ),
     ),
 )
 
 UNSEEN: Final = TaskExercise(
     name="maintenance/unseen",
-    title=Message("Exercise 3: the end of maintenance"),
+    title=Message("Exercise 3: Leave maintenance mode safely"),
     text=Message(
-        "The cluster is in maintenance mode; a colleague has worked on the web server, and has gone home. crm_mon says "
-        "that everything is started. End the maintenance **without a single failure being counted**, with the site running "
-        "on node1."
+        "A colleague worked on the web server and left the cluster in maintenance mode. `crm_mon` shows "
+        "every resource as started. Turn off maintenance mode **without causing a failure to be "
+        "recorded**. The website must end up running on node1."
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -143,7 +152,7 @@ UNSEEN: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("the cluster is in charge again"),
+            Message("the cluster manages all resources again"),
             lambda s: (
                 predicates.get_cluster_option(s, "maintenance-mode") in ("", "false")
                 and predicates.are_all_online(s)
@@ -155,7 +164,7 @@ UNSEEN: Final = TaskExercise(
             lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(
-            Message("no failure was ever counted"),
+            Message("no failure was recorded at any time"),
             lambda s: not predicates.has_event(s, FailCountRecord),
         ),
     ),
@@ -164,23 +173,21 @@ UNSEEN: Final = TaskExercise(
             "trusted-the-screen",
             lambda s: predicates.has_event(s, FailCountRecord),
             Message(
-                "The monitor found it dead at once. The screen had shown what was last known: what was true on the "
-                "machine? Start over and look there first."
+                "When monitoring resumed, it found httpd stopped. In maintenance mode, crm_mon shows only the "
+                "last known state. Start over, and check the actual state of httpd on node1 first."
             ),
         ),
         Misconception(
             "still-hands-off",
             lambda s: predicates.get_cluster_option(s, "maintenance-mode") in ("", "false") and is_unmanaged(s),
-            Message(
-                "The cluster is in charge again, but not of everything: somebody has told it to keep its hands off a part of "
-                "the site."
-            ),
+            Message("Maintenance mode is off for the cluster, but the group or one of its members is still unmanaged."),
         ),
         Misconception(
             "not-on-node1",
             lambda s: predicates.get_location(s, "httpd") == "node2" or not predicates.are_all_online(s),
             Message(
-                "The site has left node1, or may not run there. A service that is well needs no move to be handed back."
+                "The website has left node1, or a node is not online. You do not need to move anything to solve "
+                "this exercise."
             ),
         ),
         Misconception(
@@ -189,7 +196,7 @@ UNSEEN: Final = TaskExercise(
                 predicates.get_location(s, "httpd") == "node1"
                 and predicates.get_cluster_option(s, "maintenance-mode") == "true"
             ),
-            Message("The service is up again. Now the cluster may know."),
+            Message("httpd is running again. You can now turn off maintenance mode."),
         ),
     ),
 )

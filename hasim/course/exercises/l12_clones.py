@@ -76,19 +76,20 @@ def starts_vip_after_promotion(session: Session) -> bool:
 
 FOLLOW: Final = TaskExercise(
     name="clones/follow",
-    title=Message("Exercise 1: follow the primary"),
+    title=Message("Exercise 1: Keep the virtual IP address with the primary"),
     text=Message(
-        "The pair replicates, but nothing ties the address `vip` to it. Applications write through `vip`, so it must "
-        "always be where `pg` is **promoted**, also after a crash of the primary, and it must not answer before the "
-        "promotion is done. (*Check* crashes the primary on a copy.)"
+        "PostgreSQL is replicating between the two nodes, but no constraint links `vip` to it. "
+        "Applications write through `vip`, so it must run on the node where `pg` is **promoted**, even "
+        "after the primary crashes. It must also not start until the promotion is complete. Add the "
+        "necessary constraints. *Check* crashes the primary in a copy of the cluster."
     ),
     setup=build_setup(PGSQL_CONFIG, "crm configure location elsewhere vip 50: node2"),
     goals=(
         TaskGoal(
-            Message("vip is with the primary, whatever happens to it"),
+            Message("vip runs with the primary before and after a failover"),
             is_vip_on_primary,
         ),
-        TaskGoal(Message("vip comes after the promotion"), starts_vip_after_promotion),
+        TaskGoal(Message("vip starts only after the promotion"), starts_vip_after_promotion),
     ),
     misconceptions=(
         Misconception(
@@ -96,7 +97,10 @@ FOLLOW: Final = TaskExercise(
             lambda s: any(
                 constraint.get("rsc") == "pgs" for constraint in list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
-            Message("You have told the database to follow the address. Which of the two knows where the good data is?"),
+            Message(
+                "The colocation constraint is reversed: it makes the database follow vip. The state of the data "
+                "must determine the primary, and vip must follow it."
+            ),
         ),
         Misconception(
             "any-instance-will-do",
@@ -104,7 +108,7 @@ FOLLOW: Final = TaskExercise(
                 constraint.get("with-rsc-role") not in ("Promoted", "Master")
                 for constraint in list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
-            Message("vip is now with pgs, but pgs runs on both nodes. Which instance do you mean?"),
+            Message("vip is colocated with pgs, but pgs runs on both nodes. Specify the role in the constraint."),
         ),
         Misconception(
             "then-means-promote-too",
@@ -113,8 +117,8 @@ FOLLOW: Final = TaskExercise(
                 for constraint in list_constraints(s, "rsc_order", "vip", "pgs")
             ),
             Message(
-                "The order names an action for the first. Where none is named for the second, it is the same one: but an "
-                "address is never promoted."
+                "The ordering constraint has no action for vip, so it uses the first action, promote. vip is "
+                "never promoted, so specify its action too."
             ),
         ),
         Misconception(
@@ -123,20 +127,26 @@ FOLLOW: Final = TaskExercise(
                 bool(list_constraints(s, "rsc_order", "vip", "pgs"))
                 and not list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
-            Message("You have said when vip starts, but nobody has said where. An order works across nodes."),
+            Message(
+                "The ordering constraint controls when vip starts, but not where it runs. You also need a "
+                "constraint for its placement."
+            ),
         ),
         Misconception(
             "answers-too-early",
             lambda s: is_vip_on_primary(s) and not starts_vip_after_promotion(s),
             Message(
-                "The place is right. But after a crash, vip answers while the standby is still a standby, and writes fail. "
-                "Where is one thing; when is another."
+                "vip runs on the correct node, but after a crash it starts before the promotion is complete, so "
+                "writes fail. You also need a constraint for the order."
             ),
         ),
         Misconception(
             "pinned",
             lambda s: len(list_constraints(s, "rsc_location", "vip")) > 1 or get_location(s, "vip") == get_primary(s),
-            Message("At the moment they are together, but by luck or by name of a node. What if the primary moves?"),
+            Message(
+                "Nothing makes vip follow the primary to another node. Tie vip to the promoted role, not to a "
+                "node name."
+            ),
         ),
     ),
 )
@@ -149,10 +159,11 @@ def get_role_on_node1(session: Session) -> str:
 
 RETURNS: Final = QuizExercise(
     name="clones/returns",
-    title=Message("Exercise 2: the return of the primary"),
+    title=Message("Exercise 2: The former primary returns"),
     text=Message(
-        "The complete pair, node1 is primary. node1 loses power, and comes back ten minutes later; its services start. "
-        "Nobody does anything else. What is `pg` on node1 then?"
+        "PostgreSQL is replicating between two nodes, and node1 is the primary. node1 loses power, boots "
+        "again ten minutes later, and rejoins the cluster. No administrator intervenes. What is the state "
+        "of `pg` on node1 after the cluster settles?"
     ),
     setup=build_setup(PGSQL_CONFIG + VIP_CONSTRAINTS),
     inputs=(
@@ -168,15 +179,16 @@ RETURNS: Final = QuizExercise(
             "takes-its-role-back",
             lambda before, after: get_role_on_node1(before),
             Message(
-                "Two primaries, or the new one demoted for the sake of the old? Whose promotion score is higher by then?"
+                "node2 was promoted while node1 was down and now has the latest data. Which node has the higher "
+                "promotion score?"
             ),
         ),
         Distractor(
             "just-follows",
             lambda before, after: "Unpromoted",
             Message(
-                "That would be nice. But the last thing that node1 was sure of is that it was the primary. What did the "
-                "agent leave on its disk, and who has removed it?"
+                "node1 was the primary when it lost power. Which file did the agent leave on its disk, and has "
+                "anyone removed it?"
             ),
         ),
     ),
@@ -184,16 +196,17 @@ RETURNS: Final = QuizExercise(
 
 REJOIN: Final = TaskExercise(
     name="clones/rejoin",
-    title=Message("Exercise 3: a pair again"),
+    title=Message("Exercise 3: Restore replication"),
     text=Message(
-        "The primary on node1 has crashed, node2 has taken over. A colleague has rebuilt the data on node1 and left the "
-        "rest to you: make it a pair again, with node2 as primary and node1 streaming as its standby."
+        "The primary on node1 crashed, and node2 took over. A colleague has already rebuilt the data on "
+        "node1. Finish the recovery so that node2 remains the primary and node1 replicates from it as a "
+        "standby."
     ),
     setup=build_setup(PGSQL_CONFIG + VIP_CONSTRAINTS, "pkill -9 postgres"),
     goals=(
         TaskGoal(Message("node2 is the primary"), lambda s: get_primary(s) == "node2"),
         TaskGoal(
-            Message("node1 follows as a standby"),
+            Message("PostgreSQL runs as a standby on node1"),
             lambda s: get_role_on_node1(s) == "Unpromoted",
         ),
         TaskGoal(
@@ -206,22 +219,24 @@ REJOIN: Final = TaskExercise(
             "lost-the-primary",
             lambda s: get_primary(s) != "node2",
             Message(
-                "The good data was on node2, and now it is not the primary any more. Start over: nothing has to move."
+                "node2 has the latest data but is no longer the primary. Start over, and leave the database on "
+                "node2 running."
             ),
         ),
         Misconception(
             "forgotten-not-repaired",
             lambda s: s.world.machines["node1"].files.is_file(LOCK),
             Message(
-                "The start on node1 is refused before PostgreSQL is even tried. The failed action in crm_mon tells why."
+                "The agent refuses to start PostgreSQL on node1. The failed action in the crm_mon output gives "
+                "the reason."
             ),
         ),
         Misconception(
             "nobody-told-the-cluster",
             lambda s: not s.world.machines["node1"].files.is_file(LOCK) and bool(get_view(s).failcounts),
             Message(
-                "The way is free, but the cluster still remembers that a start on node1 has failed, and that is enough for "
-                "it never to try again."
+                "The lock file is gone, but the failed start is still recorded, so the cluster does not try node1 "
+                "again. Clear the failure."
             ),
         ),
     ),

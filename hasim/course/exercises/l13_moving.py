@@ -34,20 +34,21 @@ def avoids_failback(session: Session) -> bool:
 
 TIDY: Final = TaskExercise(
     name="moving/tidy",
-    title=Message("Exercise 1: without a trace"),
+    title=Message("Exercise 1: Move without leaving a constraint"),
     text=Message(
-        "Move the site to node2, once, for today, and leave no order behind: if it fails over to node1 next month, and is "
-        "cleaned up, it shall **not** run back to node2 by itself. (*Check* tries that, and the death of each node.)"
+        "Move the website to node2 without leaving a constraint in the configuration. If the website "
+        "later fails over to node1, it must **not** move back to node2 when you clean up the failures. "
+        "*Check* tests this case and the failure of each node."
     ),
     setup=ExerciseSetup(inputs=SET_FINITE_STICKINESS),
     goals=(
         TaskGoal(
-            Message("the site runs on node2 and survives either death"),
+            Message("the website runs on node2 and survives the failure of either node"),
             is_safely_on_node2,
         ),
-        TaskGoal(Message("no order is left behind"), lambda s: not predicates.list_cli_constraints(s)),
+        TaskGoal(Message("no move constraint remains"), lambda s: not predicates.list_cli_constraints(s)),
         TaskGoal(
-            Message("after a failover and a cleanup it stays on node1"),
+            Message("the website stays on node1 after a failover and a cleanup"),
             avoids_failback,
         ),
         TaskGoal(
@@ -59,31 +60,38 @@ TIDY: Final = TaskExercise(
         Misconception(
             "a-ban-stays",
             lambda s: any(name.startswith("cli-ban-") for name in predicates.list_cli_constraints(s)),
-            Message("It is there, but node1 is forbidden now. Let node2 die, and see."),
+            Message(
+                "A ban is still in the configuration. The website cannot fail over to the banned node until you "
+                "remove it."
+            ),
         ),
         Misconception(
             "a-wish-stays",
             lambda s: any(name.startswith("cli-prefer-") for name in predicates.list_cli_constraints(s)),
             Message(
-                "It is there, and the order that brought it there is there, too. What will it say after the next failover?"
+                "The location preference that the move created is still in the configuration. After a failover "
+                "and a cleanup, it would move the website back."
             ),
         ),
         Misconception(
             "a-rule-instead-of-an-action",
             lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
-            Message("You have made a rule for always. Asked for was an action for today."),
+            Message(
+                "You added a permanent location constraint, but the task is a one-time move. Remove the "
+                "constraint after the website has moved."
+            ),
         ),
         Misconception(
             "still-on-standby",
             lambda s: predicates.get_node_state(s, "node1") != "online",
-            Message("Halfway: it went because node1 may not run anything. That cannot stay so."),
+            Message("node1 is not online, so it cannot take over if node2 fails. Bring it back online."),
         ),
         Misconception(
             "not-moved",
             lambda s: predicates.get_location(s, "httpd") == "node1",
             Message(
-                "The site is still on node1, or has run back to it. What makes a node give up what runs there, without a word "
-                "that stays in the configuration?"
+                "The website is on node1. Move it to node2 in a way that leaves no constraint, or remove the "
+                "constraint after the move."
             ),
         ),
     ),
@@ -91,11 +99,11 @@ TIDY: Final = TaskExercise(
 
 WEEKEND: Final = QuizExercise(
     name="moving/weekend",
-    title=Message("Exercise 2: just for the weekend"),
+    title=Message("Exercise 2: A ban for the weekend"),
     text=Message(
-        "resource-stickiness is 100. The site runs on node1. On Friday an administrator types `crm_resource --ban -r web "
-        "-N node1 --lifetime P2D` and goes home. On Sunday morning (the ban is still in force) node2 loses power. Where does "
-        "httpd run?"
+        "The website runs on node1, and `resource-stickiness` is 100. On Friday evening, an administrator "
+        "bans it from node1 for two days with `crm_resource --ban -r web -N node1 --lifetime P2D`. On "
+        "Sunday morning, before the ban expires, node2 loses power. Where does httpd run afterward?"
     ),
     setup=ExerciseSetup(inputs=SET_FINITE_STICKINESS),
     inputs=(
@@ -110,12 +118,15 @@ WEEKEND: Final = QuizExercise(
         Distractor(
             "the-last-node-is-allowed",
             lambda before, after: predicates.get_location(before, "httpd"),
-            Message("It is the only node left, and healthy. What did the tool warn about when the ban was made?"),
+            Message(
+                "node1 is healthy and is the only node left, but the ban has not expired. Does a ban make an "
+                "exception for the last node?"
+            ),
         ),
         Distractor(
             "it-stays-where-it-was-sent",
             lambda before, after: get_peer(predicates.get_location(before, "httpd")),
-            Message("That node has no power."),
+            Message("The ban moved httpd to node2, but node2 has since lost power."),
         ),
     ),
 )
