@@ -12,34 +12,34 @@ from hasim.session import Session
 
 BRING_BACK = TaskExercise(
     name="failover/bring-back",
-    title=Message("Exercise 1: bring the site home"),
+    title=Message("Exercise 1: Fail back to node1"),
     text=Message(
-        "During the night httpd died three times on node1, and the site failed over to node2. The machine is "
-        "repaired. Bring the site back to node1, and leave the cluster as if nothing had happened: ready for the "
-        "next failover, in both directions."
+        "Overnight, `httpd` failed three times on node1, and the website failed over to node2. The cause "
+        "has been fixed. Move the website back to node1, and make sure that it can fail over in either "
+        "direction again."
     ),
     setup=ExerciseSetup(inputs=kill_httpd("node1", 3)),
     goals=(
         TaskGoal(
-            Message("the site runs on node1"),
+            Message("The website runs on node1"),
             lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(
-            Message("no failures are remembered"),
+            Message("All fail counts are cleared"),
             lambda s: not any(predicates.get_fail_count(s, "httpd", node) for node in NODES),
         ),
         TaskGoal(
-            Message("no constraint keeps it from either node"),
+            Message("No extra location constraints remain"),
             lambda s: (
                 not predicates.list_cli_constraints(s) and len(predicates.list_constraints(s, "rsc_location")) == 1
             ),
         ),
         TaskGoal(
-            Message("both nodes may run things"),
+            Message("Both nodes are online and can run resources"),
             predicates.are_all_online,
         ),
         TaskGoal(
-            Message("what runs stays where it is, and three failures are too many, as before"),
+            Message("The stickiness and the migration threshold are unchanged"),
             lambda s: has_infinite_stickiness(s) and has_original_threshold(s),
         ),
     ),
@@ -48,61 +48,62 @@ BRING_BACK = TaskExercise(
             "move-too-weak",
             lambda s: predicates.get_site_node(s) == "node2" and bool(predicates.list_cli_constraints(s)),
             Message(
-                "You have asked for a move, and nothing moved: your wish stands in the configuration (look for cli-), but "
-                "resource-stickiness holds the site more strongly. Which kind of move does not ask, but forbids the old node? "
-                "And what is to be removed afterwards?"
+                "You requested a move, but the website is still on node2. The move added a constraint whose ID "
+                "starts with cli-, but that constraint cannot outweigh a resource-stickiness of INFINITY. Use a "
+                "command that bans the current node, and remove the constraints afterward."
             ),
         ),
         Misconception(
             "move-without-clear",
             lambda s: bool(predicates.list_cli_constraints(s)),
             Message(
-                "A move is carried out by a constraint, and the constraint is still there. Look for cli- in the "
-                "configuration: what would it do at the next failure of node1?"
+                "The constraint that the move created is still in the configuration and can affect the next "
+                "failover. Look for an ID that starts with cli-, and remove that constraint."
             ),
         ),
         Misconception(
             "standby-for-good",
             lambda s: predicates.get_node_state(s, "node2") == "standby",
-            Message(
-                "The site is where it belongs, but node2 still may run nothing. If node1 dies now, who takes over?"
-            ),
+            Message("node2 is still in standby mode, so it cannot take over if node1 fails. Bring it back online."),
         ),
         Misconception(
             "inertia-gone",
             lambda s: not has_infinite_stickiness(s),
             Message(
-                "You have taken away what keeps things in place, for good. At the next failure or repair the site will move "
-                "by itself, in the middle of the day. Can you bring it back without changing that?"
+                "You changed resource-stickiness, so the website might move unexpectedly when a node recovers. "
+                "Restore the value to INFINITY."
             ),
         ),
         Misconception(
             "limit-raised",
             lambda s: not has_original_threshold(s),
             Message(
-                "node1 is allowed again because the limit was raised, not because the failures are forgotten. And from now on "
-                "a bad node is given up later."
+                "You changed migration-threshold, which affects every future failover. Set it back to 3, and "
+                "clear the fail count instead."
             ),
         ),
         Misconception(
             "a-rule-instead-of-an-action",
             lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
-            Message("There is a new constraint now, and it will count for ever. You were asked for one move, today."),
+            Message(
+                "You added a permanent location constraint, but the task calls for a one-time move. Remove the "
+                "constraint once the website is on node1."
+            ),
         ),
         Misconception(
             "counted-forever",
             lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") >= 3,
             Message(
-                "The cluster still remembers three failures on node1, and migration-threshold is 3: it will not go "
-                "there. A repaired machine does not tell the cluster that it is repaired; somebody has to."
+                "httpd cannot run on node1 because its fail count there has reached the migration threshold of 3. "
+                "Fixing the cause does not reset the fail count, so you need to run a cleanup."
             ),
         ),
         Misconception(
             "cleanup-moves-back",
             lambda s: predicates.get_site_node(s) == "node2" and predicates.get_fail_count(s, "httpd", "node1") == 0,
             Message(
-                "The failures are forgotten, so node1 is allowed again. But allowed is not preferred: look at what "
-                "resource-stickiness says about leaving a node where things run well."
+                "The fail count is cleared, so the website can run on node1 again. However, resource-stickiness "
+                "keeps it on node2 until you move it."
             ),
         ),
     ),
@@ -125,10 +126,10 @@ def has_original_threshold(session: Session) -> bool:
 
 THIRD_DEATH = QuizExercise(
     name="failover/one-more",
-    title=Message("Exercise 2: once more"),
+    title=Message("Exercise 2: Predict the next failure"),
     text=Message(
-        "httpd has died three times on node1 and, after the failover, twice on node2. Nobody has cleaned up. "
-        "Now it dies on node2 once more. Where will httpd run when everything has settled?"
+        "`httpd` failed three times on node1, failed over, and then failed twice on node2. No cleanup has "
+        "been run. If it fails once more on node2, where will it run after the cluster settles?"
     ),
     setup=ExerciseSetup(inputs=(*kill_httpd("node1", 3), *kill_httpd("node2", 2))),
     inputs=kill_httpd("node2"),
@@ -138,17 +139,14 @@ THIRD_DEATH = QuizExercise(
             "restarted-in-place",
             lambda before, after: predicates.get_location(before, "httpd"),
             Message(
-                "It was restarted in place after the first and the second failure. What does migration-threshold=3 "
-                "say about the third?"
+                "httpd restarted on the same node after the first two failures. With migration-threshold=3, what "
+                "happens after the third?"
             ),
         ),
         Distractor(
             "other-node-is-fresh",
             lambda before, after: get_peer(predicates.get_location(before, "httpd")),
-            Message(
-                "It would go there, if it were allowed to. A fail count does not heal with time unless "
-                "failure-timeout says so: what is the fail count on that node?"
-            ),
+            Message("Check the fail count on that node. Fail counts do not expire unless failure-timeout is set."),
         ),
     ),
 )

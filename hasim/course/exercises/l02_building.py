@@ -37,11 +37,12 @@ def has_status_page(session: Session) -> bool:
 
 FINISH: Final = TaskExercise(
     name="building/finish",
-    title=Message("Exercise: finish what somebody began"),
+    title=Message("Exercise 1: Finish building the cluster"),
     text=Message(
-        "A colleague has built a cluster for a web site and has gone on holiday. The address `vip` and Apache (`httpd`) are "
-        "configured, and yet visitors get no page. Finish it: visitors are served, and go on being served when either node "
-        "dies, or when httpd fails three times. (*Check* tries all of that on a copy.)"
+        "A colleague started building a cluster for a website and then left for vacation. The virtual IP "
+        "address (`vip`) and Apache (`httpd`) are configured, but clients cannot load the page. Finish "
+        "the setup so that the website works and recovers automatically if either node fails or `httpd` "
+        "fails three times. **Check** tests these failures on a copy of your cluster."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -54,11 +55,11 @@ FINISH: Final = TaskExercise(
             lambda s: get_site_node(s) in NODES,
         ),
         TaskGoal(
-            Message("the site survives the death of either node"),
+            Message("The website recovers if either node fails"),
             fails_over,
         ),
         TaskGoal(
-            Message("when httpd has failed three times, the address goes with it"),
+            Message("vip fails over with httpd after httpd fails three times"),
             stays_colocated,
         ),
     ),
@@ -67,29 +68,33 @@ FINISH: Final = TaskExercise(
             "one-server-unprepared",
             lambda s: get_site_node(s) in NODES and not has_status_page(s),
             Message(
-                "They are together, on the one node where that works. What does the cluster fetch to see whether Apache is "
-                "well? Compare the two servers."
+                "vip and httpd are on the same node, but httpd cannot run on the other one. The cluster monitors "
+                "Apache through its status page, so compare the Apache configuration on the two nodes."
             ),
         ),
         Misconception(
             "repaired-not-told",
             lambda s: has_status_page(s) and any(get_fail_count(s, "httpd", node) for node in NODES),
             Message(
-                "Both servers are in order now. But the cluster remembers that httpd has failed, and holds it against a node."
+                "Apache is now configured on both nodes, but httpd still has a fail count from an earlier "
+                "failure. Run a cleanup."
             ),
         ),
         Misconception(
             "together-by-hand",
             lambda s: get_site_node(s) in NODES and not stays_colocated(s),
             Message(
-                "They are together because somebody has put them there. Let httpd fail three times: who tells the address to "
-                "go along?"
+                "vip and httpd are on the same node now, but vip will not follow when httpd fails over. Configure "
+                "the two resources so that they always run together."
             ),
         ),
         Misconception(
             "too-weak",
             lambda s: bool(list_constraints(s, "rsc_colocation", "vip", "httpd")) and get_site_node(s) not in NODES,
-            Message("There is a wish that they be together. What runs has a stronger one: to stay where it is."),
+            Message(
+                "There is a colocation constraint, but vip and httpd are still not running together. Compare its "
+                "score with resource-stickiness, which keeps each resource on its current node."
+            ),
         ),
     ),
 )

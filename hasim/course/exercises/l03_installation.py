@@ -81,11 +81,12 @@ def has_firewall(session: Session) -> bool:
 
 SILENCE: Final = TaskExercise(
     name="installation/silence",
-    title=Message("Exercise 1: both healthy, both alone"),
+    title=Message("Exercise 1: Connect two isolated nodes"),
     text=Message(
-        "Packages and `corosync.conf` are in place, Pacemaker was started on both nodes, and each sees only itself. Make "
-        "one cluster of them. node2 must keep its firewall (it is policy), and after a power cut of both machines the "
-        "cluster must come back by itself. (*Check* tries the power cut on a copy.)"
+        "The packages and `corosync.conf` are installed, and Pacemaker is running on both nodes, but each "
+        "node sees only itself. Get the nodes to form one cluster. Company policy requires the firewall "
+        "on node2 to stay enabled, and the cluster must recover automatically if both nodes lose power. "
+        "**Check** tests a power failure on a copy of your cluster."
     ),
     setup=ExerciseSetup(
         "bare",
@@ -99,12 +100,12 @@ SILENCE: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("both nodes are online in one cluster"),
+            Message("Both nodes are online in the same cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message("the firewall runs on node2"), has_firewall),
+        TaskGoal(Message("The firewall is running on node2"), has_firewall),
         TaskGoal(
-            Message("the cluster comes back after a power cut"),
+            Message("The cluster recovers automatically after a power failure"),
             lambda s: is_one_cluster(simulate_blackout(s)) and has_firewall(simulate_blackout(s)),
         ),
     ),
@@ -113,38 +114,40 @@ SILENCE: Final = TaskExercise(
             "firewall-off",
             lambda s: not has_firewall(s),
             Message(
-                "They hear each other, because the firewall is gone. But it has to stay. What does the cluster need it to let "
-                "through?"
+                "The firewall on node2 is no longer filtering traffic, which violates the policy. Keep it "
+                "running, and allow only the service that the cluster needs."
             ),
         ),
         Misconception(
             "not-at-boot",
             lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
             Message(
-                "It works now. After the power cut the cluster software was not started on every node: who should have done "
-                "that?"
+                "The cluster works now, but Pacemaker did not start on every node after the power failure. Check "
+                "whether it is enabled to start at boot."
             ),
         ),
         Misconception(
             "open-until-the-next-start",
             lambda s: is_one_cluster(s) and not is_one_cluster(simulate_blackout(s)),
             Message(
-                "The firewall lets them through now, but after the power cut it had forgotten that. Where does it keep what it "
-                "is to remember?"
+                "The firewall allows cluster traffic now, but the rule was lost after the power failure. Make the "
+                "rule permanent."
             ),
         ),
         Misconception(
             "only-after-the-next-start",
             lambda s: has_firewall(s) and not is_one_cluster(s) and is_one_cluster(simulate_blackout(s)),
             Message(
-                "After the power cut it would work: the firewall has been told what to remember, but it has not read that yet."
+                "The firewall rule is saved, but it will not take effect until the next boot. Reload the firewall "
+                "to apply it now."
             ),
         ),
         Misconception(
             "still-closed",
             lambda s: has_firewall(s) and not is_one_cluster(s),
             Message(
-                "Each still sees only itself, although ping works. Which layer lets a ping pass and drops the rest?"
+                "Each node still sees only itself, even though ping succeeds. Check what could be allowing ping "
+                "but blocking Corosync's traffic."
             ),
         ),
     ),
@@ -172,10 +175,11 @@ def is_encrypted(session: Session) -> bool:
 
 KEYS: Final = TaskExercise(
     name="installation/keys",
-    title=Message("Exercise 2: encrypted and alone"),
+    title=Message("Exercise 2: Fix an encrypted cluster"),
     text=Message(
-        "Encryption is switched on, every node has a key, everything was started, there is no firewall. Still each node "
-        "is alone. Make one cluster of them, encrypted."
+        "Encryption is enabled, each node has an authentication key, the cluster services are running, "
+        "and there is no firewall. However, each node sees only itself. Get the nodes to form one cluster "
+        "without disabling encryption."
     ),
     setup=ExerciseSetup(
         "bare",
@@ -189,27 +193,30 @@ KEYS: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("both nodes are online in one cluster"),
+            Message("Both nodes are online in the same cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message("encryption is on"), is_encrypted),
-        TaskGoal(Message("both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
+        TaskGoal(Message("Encryption is enabled"), is_encrypted),
+        TaskGoal(Message("Both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
     ),
     misconceptions=(
         Misconception(
             "in-the-clear",
             lambda s: not is_encrypted(s),
-            Message("Without a cipher the keys do not matter, that is true. But it was asked for."),
+            Message(
+                "Encryption must stay enabled. Restore the cipher setting on both nodes, restart Corosync, and "
+                "then check the keys."
+            ),
         ),
         Misconception(
             "copied-but-not-read",
             lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
-            Message("The keys are the same now. When does Corosync read its key?"),
+            Message("The keys match now, but Corosync reads its key only when it starts."),
         ),
         Misconception(
             "each-its-own",
             lambda s: len(read_authkeys(s)) > 1,
-            Message("Compare the checksums of what must be equal on both nodes."),
+            Message("Compare the checksums of the files in /etc/corosync on the two nodes."),
         ),
     ),
 )

@@ -19,11 +19,11 @@ def get_reported_location(session: Session) -> str:
 
 TRUTH: Final = QuizExercise(
     name="screens/truth",
-    title=Message("Exercise 1: the screen and the truth"),
+    title=Message("Exercise 1: Compare reported and actual status"),
     text=Message(
-        "The cluster of lesson 1, the site on node1, no fencing. On node1 the process `corosync` is killed (`kill -9`); "
-        "the other processes are left alone. A minute later, node2's screen shows node1 as OFFLINE. Where does httpd "
-        "**truly** run then?"
+        "In the cluster from lesson 1, the website is running on node1, and fencing is disabled. Someone "
+        "kills only the `corosync` process on node1 with `kill -9`. A minute later, `crm_mon` on node2 "
+        "shows node1 as `OFFLINE`. Where is `httpd` actually running at that point?"
     ),
     inputs=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
     choices=("node1", "node2", "node1,node2", NOWHERE),
@@ -33,15 +33,16 @@ TRUTH: Final = QuizExercise(
             "the-screen-is-the-truth",
             lambda before, after: get_reported_location(after),
             Message(
-                "That is what node2's screen says. What does node2 really know about the processes on a node from which it "
-                "hears nothing?"
+                "That is what crm_mon reports on node2. However, node2 cannot communicate with node1, so it has "
+                "no information about the processes there. Did anything stop httpd on node1?"
             ),
         ),
         Distractor(
             "nothing-happened",
             lambda before, after: ",".join(sorted(get_roles(before, "httpd"))),
             Message(
-                "On node1 httpd does go on: nobody has stopped it. But node2 has noticed something, and drawn a conclusion."
+                "httpd does keep running on node1, because nothing stopped it. But what does node2 do when it "
+                "considers node1 offline?"
             ),
         ),
     ),
@@ -49,9 +50,9 @@ TRUTH: Final = QuizExercise(
 
 AT_ONCE, NEXT_MONITOR, THRESHOLD = "at once", "next monitor", "third time"
 LABELS: Final = {
-    AT_ONCE: Message("within a second"),
-    NEXT_MONITOR: Message("within ten seconds"),
-    THRESHOLD: Message("later"),
+    AT_ONCE: Message("Within 1 second"),
+    NEXT_MONITOR: Message("After 1 to 10 seconds"),
+    THRESHOLD: Message("After more than 10 seconds"),
 }
 
 
@@ -70,10 +71,11 @@ class DetectionDelayQuestion(ClusterQuestion):
 
 SOON: Final = QuizExercise(
     name="screens/soon",
-    title=Message("Exercise 2: how soon?"),
+    title=Message("Exercise 2: Estimate the detection time"),
     text=Message(
-        "httpd on node1 is killed (its monitor has `interval=10s`). How soon does the cluster know? Let it happen on the "
-        "Board, and look for the first sign in the log of node1."
+        "`httpd` is killed on node1. Its monitor operation has `interval=10s`. How soon does the cluster "
+        "detect the failure? After you answer, simulate the failure and find the first sign of it in "
+        "node1's log."
     ),
     inputs=kill_httpd("node1"),
     choices=tuple(LABELS),
@@ -83,12 +85,18 @@ SOON: Final = QuizExercise(
         Distractor(
             "the-cluster-sees-processes",
             lambda before, after: AT_ONCE,
-            Message("That would be so if the cluster were told when a process ends. Who looks, and how often?"),
+            Message(
+                "Pacemaker is not notified when the process exits. It detects the failure only when the next "
+                "monitor operation runs."
+            ),
         ),
         Distractor(
             "threshold-delays-detection",
             lambda before, after: THRESHOLD,
-            Message("migration-threshold decides when a node is given up, not when a failure is noticed."),
+            Message(
+                "migration-threshold determines when a resource fails over, not when a failure is detected. Look "
+                "at the monitor interval."
+            ),
         ),
     ),
 )

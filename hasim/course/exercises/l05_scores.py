@@ -37,22 +37,23 @@ def keeps_others_in_place(session: Session) -> bool:
 
 HOME: Final = TaskExercise(
     name="scores/home",
-    title=Message("Exercise 1: a home for the database"),
+    title=Message("Exercise 1: Configure automatic failback"),
     text=Message(
-        "node1 has the fast disks. `db` should live there: if node1 dies it may run elsewhere, but as soon as node1 "
-        "is back, `db` should return to it by itself. `app` and `mail` should **not** wander: wherever a failure has "
-        "put them, they stay. (*Check* tries it: it crashes each node on a copy of your cluster and lets it return.)"
+        "node1 has the fastest disks, so `db` should run there whenever possible. Configure `db` to fail "
+        "over if node1 fails and to move back automatically when node1 rejoins. `app` and `mail` must "
+        "**not** move back after a failover. **Check** crashes and restarts each node on a copy of your "
+        "cluster."
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": CONFIG}),
     goals=(
         TaskGoal(Message("db runs on node1"), lambda s: predicates.get_location(s, "db") == "node1"),
         TaskGoal(
-            Message("when node1 dies, db runs elsewhere"),
+            Message("db fails over if node1 fails"),
             lambda s: bool(predicates.list_locations(predicates.simulate_crash(s, "node1"), "db")),
         ),
-        TaskGoal(Message("when node1 is back, so is db"), fails_back),
+        TaskGoal(Message("db moves back when node1 rejoins"), fails_back),
         TaskGoal(
-            Message("app and mail stay where a failure has put them"),
+            Message("app and mail do not move back after a failover"),
             keeps_others_in_place,
         ),
     ),
@@ -61,24 +62,24 @@ HOME: Final = TaskExercise(
             "pinned",
             lambda s: not predicates.list_locations(predicates.simulate_crash(s, "node1"), "db"),
             Message(
-                "Now db cannot run without node1: the other nodes are forbidden, not merely less loved. What is the "
-                "difference between a lower score and a negative one?"
+                "db cannot run anywhere if node1 fails. A negative score bans a node, so give node1 a higher "
+                "score instead of giving the other nodes negative scores."
             ),
         ),
         Misconception(
             "everybody-wanders",
             lambda s: fails_back(s) and not keeps_others_in_place(s),
             Message(
-                "db comes back, but the others wander, too: they have lost what kept them in place. Does the stickiness "
-                "of db have to be that of all?"
+                "db moves back, but the other resources also move when a node rejoins. Keep their stickiness, and "
+                "change the scores for db only."
             ),
         ),
         Misconception(
             "outbid",
             lambda s: bool(predicates.list_constraints(s, "rsc_location", "db", "node1")) and not fails_back(s),
             Message(
-                "There is a wish for node1, but when node1 comes back, the node where db runs bids more. Compare the "
-                "two numbers."
+                "db has a location constraint for node1, but its current node still has the higher score when "
+                "node1 rejoins. Compare the constraint's score with resource-stickiness."
             ),
         ),
         Misconception(
@@ -88,15 +89,16 @@ HOME: Final = TaskExercise(
                 and predicates.get_meta_attribute(s, "db", "resource-stickiness") in ("0", "")
             ),
             Message(
-                "Without inertia db is free to move, but nothing draws it to node1: at zero everywhere, only the "
-                "number of resources decides."
+                "Without stickiness, db is free to move, but nothing makes it prefer node1. When all scores are "
+                "0, placement depends only on the number of resources on each node."
             ),
         ),
         Misconception(
             "no-wish",
             lambda s: not predicates.list_constraints(s, "rsc_location", "db"),
             Message(
-                "Today db is on node1 by the luck of a tie. Once it has run elsewhere, which number would call it back?"
+                "db has no location constraint, so it has no reason to return to node1 after a failover. Raise "
+                "its score on node1."
             ),
         ),
     ),
@@ -104,10 +106,11 @@ HOME: Final = TaskExercise(
 
 SUM: Final = QuizExercise(
     name="scores/sum",
-    title=Message("Exercise 2: do the sum"),
+    title=Message("Exercise 2: Add up the scores"),
     text=Message(
-        "`db` runs on node1, and resource-stickiness is 100. Three constraints exist: 60 for node2, INFINITY for node3, "
-        "and -INFINITY for node3. Now somebody adds one more: again 60 for node2. Where will `db` run?"
+        "`db` is running on node1 with a stickiness of 100. It has three location constraints: 60 for "
+        "node2, `INFINITY` for node3, and `-INFINITY` for node3. If you add a fourth constraint with a "
+        "score of 60 for node2, where will `db` run?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -131,7 +134,10 @@ SUM: Final = QuizExercise(
         Distractor(
             "largest-constraint-wins",
             lambda before, after: "node1",
-            Message("Each constraint alone loses against 100. But does the scheduler compare constraints, or nodes?"),
+            Message(
+                "Each score of 60 is lower than the stickiness of 100, but Pacemaker compares the total score of "
+                "each node."
+            ),
         ),
         Distractor(
             "infinity-always-wins",
@@ -141,7 +147,7 @@ SUM: Final = QuizExercise(
         Distractor(
             "a-ban-stops-everything",
             lambda before, after: "nowhere",
-            Message("A ban speaks about one node only. Which nodes are left, and with which sums?"),
+            Message("A ban applies to only one node. Add up the scores on each of the other nodes."),
         ),
     ),
 )

@@ -49,26 +49,26 @@ def survive_node_loss(session: Session) -> bool:
 
 APART: Final = TaskExercise(
     name="together/apart",
-    title=Message("Exercise 1: two baskets"),
+    title=Message("Exercise 1: Keep two resources apart"),
     text=Message(
-        "Two name servers, `dns1` and `dns2`, both like node1, and so both run there: if node1 dies, both are gone for "
-        "a while. Let them run on **different** nodes as long as there are two. But if only one node is left, both "
-        "shall run on it: two name servers in one basket are better than one. Leave the two location constraints alone. "
-        "(*Check* tries it with each node dead.)"
+        "Two name servers, `dns1` and `dns2`, both prefer node1, so a failure of that node interrupts "
+        "both at once. Make them run on **different** nodes while both nodes are available. If only one "
+        "node is available, both name servers must run on it. Do not change the two existing location "
+        "constraints. **Check** tests the failure of each node."
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": DNS_CONFIG}),
     goals=(
         TaskGoal(Message("dns1 and dns2 run on different nodes"), run_apart),
         TaskGoal(
-            Message("if a node dies, both run on the other"),
+            Message("If a node fails, both name servers run on the other node"),
             survive_node_loss,
         ),
         TaskGoal(
-            Message("if one has to leave its node, the other one gives way"),
+            Message("If either name server is banned from its node, the two swap nodes"),
             swap_on_ban,
         ),
         TaskGoal(
-            Message("both constraints for node1 are as they were"),
+            Message("The two location constraints for node1 are unchanged"),
             lambda s: all(get_location_score(s, name) == "50" for name in ("fast-one", "fast-two")),
         ),
     ),
@@ -76,30 +76,33 @@ APART: Final = TaskExercise(
         Misconception(
             "never-together",
             lambda s: run_apart(s) and not survive_node_loss(s),
-            Message("Apart they are. But what if one node is left? A score of -INFINITY means never, not even then."),
+            Message(
+                "The name servers run on different nodes, but one of them stops if only one node is available. A "
+                "score of -INFINITY allows no exceptions, so try a finite score."
+            ),
         ),
         Misconception(
             "wishes-removed",
             lambda s: any(get_location_score(s, name) != "50" for name in ("fast-one", "fast-two")),
             Message(
-                "One of the two wishes for node1 is not as it was. They belong to somebody else, and are no mistake: only "
-                "the sentence that both should not be in the same place is missing."
+                "One of the location constraints for node1 was changed or removed. Restore it with a score of 50, "
+                "and add a separate constraint that keeps the name servers apart."
             ),
         ),
         Misconception(
             "too-weak",
             lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
             Message(
-                "There is a colocation, but the scores still add up in favour of being together. Do the sum for each "
-                "node: what speaks for it, what against? And mind the sign."
+                "There is a colocation constraint, but the total scores still favor running both name servers on "
+                "the same node. Check the sign of its score, and compare its size with the location score of 50."
             ),
         ),
         Misconception(
             "pinned-apart",
             lambda s: len(list_constraints(s, "rsc_location")) > 2 and not list_constraints(s, "rsc_colocation"),
             Message(
-                "You have told each where to be. Say what you really want instead: that they should not be in the same "
-                "place, wherever that is."
+                "You used location constraints to assign the name servers to specific nodes. Use a constraint "
+                "between the two resources instead, so that they stay apart wherever they run."
             ),
         ),
     ),
@@ -127,10 +130,11 @@ STOP_APP: Final = ({"at": "node1", "run": "crm resource stop app"}, {"settle": T
 
 DIRECTION: Final = QuizExercise(
     name="together/direction",
-    title=Message("Exercise 2: read it again"),
+    title=Message("Exercise 2: Check the direction of a constraint"),
     text=Message(
-        "The configuration has `order sequence Mandatory: db app` and `colocation together inf: db app`. Somebody stops "
-        "`app` for an update. Where will `db` run meanwhile? (At the moment both run on the same node: see the Board.)"
+        "The configuration contains `order sequence Mandatory: db app` and `colocation together inf: db "
+        "app`. Both resources are running on the same node. If you stop `app` for an update, where will "
+        "`db` run?"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
     inputs=STOP_APP,
@@ -140,14 +144,16 @@ DIRECTION: Final = QuizExercise(
             "same-direction-in-both",
             lambda before, after: get_location(before, "db"),
             Message(
-                "In the order db comes first and needs nobody. But read the colocation as a sentence: who goes where "
-                "whom is?"
+                "The ordering constraint does not make db depend on app. Now look at the colocation constraint, "
+                "in which the dependent resource comes first."
             ),
         ),
         Distractor(
             "it-moves-away",
             lambda before, after: next(node for node in before.nodes if node != get_location(before, "db")),
-            Message("On the other node there is no app either. What would the colocation say there?"),
+            Message(
+                "app is not running on the other node either. Does the colocation constraint allow db to run there?"
+            ),
         ),
     ),
 )

@@ -50,9 +50,9 @@ REBOOT: Final = TaskExercise(
             Message("the website runs on exactly one node"),
             lambda s: bool(predicates.get_site_node(s)),
         ),
-        TaskGoal(Message("both nodes may run things"), predicates.are_all_online),
+        TaskGoal(Message("Both nodes are online and can run resources"), predicates.are_all_online),
         TaskGoal(
-            Message("the site survives the death of either node"),
+            Message("The website recovers if either node fails"),
             predicates.survives_node_loss,
         ),
     ),
@@ -160,7 +160,7 @@ UNSEEN: Final = TaskExercise(
             ),
         ),
         TaskGoal(
-            Message("the site runs on node1"),
+            Message("The website runs on node1"),
             lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(

@@ -52,7 +52,7 @@ TIDY: Final = TaskExercise(
             avoids_failback,
         ),
         TaskGoal(
-            Message("both nodes may run things"),
+            Message("Both nodes are online and can run resources"),
             predicates.are_all_online,
         ),
     ),
