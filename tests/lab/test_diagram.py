@@ -19,7 +19,7 @@ MEASURE = """() => {
   return { outside, size: parseFloat(diagram.style.fontSize), text: diagram.innerText };
 }"""
 SUBJECTS = {
-    "scores": ("stickiness", "app-likes-node1", "200"),
+    "scores": ("stickiness", "app-prefers-node1", "200"),
     "quorum": ("Quorum device", "votes for node1", "no quorum"),
     "watchdog": ("reset in", "UNCLEAN", "counts as fenced in"),
 }

@@ -87,7 +87,7 @@ def build_task(number: int) -> TaskExercise:
                 lambda s: predicates.get_site_node(s, causes.ip) == causes.home,
             ),
             TaskGoal(
-                Message("All fail counts are cleared"),
+                Message("all fail counts are cleared"),
                 lambda s: not predicates.get_view(s).failcounts,
             ),
             TaskGoal(

@@ -21,25 +21,25 @@ BRING_BACK = TaskExercise(
     setup=ExerciseSetup(inputs=kill_httpd("node1", 3)),
     goals=(
         TaskGoal(
-            Message("The website runs on node1"),
+            Message("the website runs on node1"),
             lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(
-            Message("All fail counts are cleared"),
+            Message("all fail counts are cleared"),
             lambda s: not any(predicates.get_fail_count(s, "httpd", node) for node in NODES),
         ),
         TaskGoal(
-            Message("No extra location constraints remain"),
+            Message("no extra location constraints remain"),
             lambda s: (
                 not predicates.list_cli_constraints(s) and len(predicates.list_constraints(s, "rsc_location")) == 1
             ),
         ),
         TaskGoal(
-            Message("Both nodes are online and can run resources"),
+            Message("both nodes are online and can run resources"),
             predicates.are_all_online,
         ),
         TaskGoal(
-            Message("The stickiness and the migration threshold are unchanged"),
+            Message("the stickiness and the migration threshold are unchanged"),
             lambda s: has_infinite_stickiness(s) and has_original_threshold(s),
         ),
     ),

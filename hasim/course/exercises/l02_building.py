@@ -55,7 +55,7 @@ FINISH: Final = TaskExercise(
             lambda s: get_site_node(s) in NODES,
         ),
         TaskGoal(
-            Message("The website recovers if either node fails"),
+            Message("the website recovers if either node fails"),
             fails_over,
         ),
         TaskGoal(

@@ -100,12 +100,12 @@ SILENCE: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("Both nodes are online in the same cluster"),
+            Message("both nodes are online in the same cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message("The firewall is running on node2"), has_firewall),
+        TaskGoal(Message("the firewall is running on node2"), has_firewall),
         TaskGoal(
-            Message("The cluster recovers automatically after a power failure"),
+            Message("the cluster recovers automatically after a power failure"),
             lambda s: is_one_cluster(simulate_blackout(s)) and has_firewall(simulate_blackout(s)),
         ),
     ),
@@ -193,11 +193,11 @@ KEYS: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("Both nodes are online in the same cluster"),
+            Message("both nodes are online in the same cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message("Encryption is enabled"), is_encrypted),
-        TaskGoal(Message("Both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
+        TaskGoal(Message("encryption is enabled"), is_encrypted),
+        TaskGoal(Message("both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
     ),
     misconceptions=(
         Misconception(

@@ -50,9 +50,9 @@ TRUTH: Final = QuizExercise(
 
 AT_ONCE, NEXT_MONITOR, THRESHOLD = "at once", "next monitor", "third time"
 LABELS: Final = {
-    AT_ONCE: Message("Within 1 second"),
-    NEXT_MONITOR: Message("After 1 to 10 seconds"),
-    THRESHOLD: Message("After more than 10 seconds"),
+    AT_ONCE: Message("within 1 second"),
+    NEXT_MONITOR: Message("after 1 to 10 seconds"),
+    THRESHOLD: Message("after more than 10 seconds"),
 }
 
 

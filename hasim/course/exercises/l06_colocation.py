@@ -60,15 +60,15 @@ APART: Final = TaskExercise(
     goals=(
         TaskGoal(Message("dns1 and dns2 run on different nodes"), run_apart),
         TaskGoal(
-            Message("If a node fails, both name servers run on the other node"),
+            Message("if a node fails, both name servers run on the other node"),
             survive_node_loss,
         ),
         TaskGoal(
-            Message("If either name server is banned from its node, the two swap nodes"),
+            Message("if either name server is banned from its node, the two swap nodes"),
             swap_on_ban,
         ),
         TaskGoal(
-            Message("The two location constraints for node1 are unchanged"),
+            Message("the two location constraints for node1 are unchanged"),
             lambda s: all(get_location_score(s, name) == "50" for name in ("fast-one", "fast-two")),
         ),
     ),

@@ -169,7 +169,7 @@ UNBLOCK: Final = TaskExercise(
             lambda s: get_location(s, "batch") == "node2",
         ),
         TaskGoal(
-            Message("All fail counts are cleared"),
+            Message("all fail counts are cleared"),
             lambda s: not get_view(s).failcounts,
         ),
         TaskGoal(

@@ -50,9 +50,9 @@ REBOOT: Final = TaskExercise(
             Message("the website runs on exactly one node"),
             lambda s: bool(predicates.get_site_node(s)),
         ),
-        TaskGoal(Message("Both nodes are online and can run resources"), predicates.are_all_online),
+        TaskGoal(Message("both nodes are online and can run resources"), predicates.are_all_online),
         TaskGoal(
-            Message("The website recovers if either node fails"),
+            Message("the website recovers if either node fails"),
             predicates.survives_node_loss,
         ),
     ),
@@ -160,7 +160,7 @@ UNSEEN: Final = TaskExercise(
             ),
         ),
         TaskGoal(
-            Message("The website runs on node1"),
+            Message("the website runs on node1"),
             lambda s: predicates.get_site_node(s) == "node1",
         ),
         TaskGoal(

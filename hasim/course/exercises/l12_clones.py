@@ -210,7 +210,7 @@ REJOIN: Final = TaskExercise(
             lambda s: get_role_on_node1(s) == "Unpromoted",
         ),
         TaskGoal(
-            Message("All fail counts are cleared"),
+            Message("all fail counts are cleared"),
             lambda s: not get_view(s).failcounts,
         ),
     ),

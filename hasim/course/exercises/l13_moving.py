@@ -52,7 +52,7 @@ TIDY: Final = TaskExercise(
             avoids_failback,
         ),
         TaskGoal(
-            Message("Both nodes are online and can run resources"),
+            Message("both nodes are online and can run resources"),
             predicates.are_all_online,
         ),
     ),

@@ -13,7 +13,7 @@ SITE_UP: Final = TaskGoal(
     Message("the site is up, all of it, on one node"),
     lambda s: bool(predicates.get_site_node(s)),
 )
-NO_FAILURES: Final = TaskGoal(Message("All fail counts are cleared"), lambda s: not predicates.get_view(s).failcounts)
+NO_FAILURES: Final = TaskGoal(Message("all fail counts are cleared"), lambda s: not predicates.get_view(s).failcounts)
 
 
 def fails_over_both_ways(session: Session) -> bool:
