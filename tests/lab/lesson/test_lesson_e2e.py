@@ -10,6 +10,7 @@ from tests.lab.journey import Journey
 from tests.support.lesson_runner import NOTEBOOKS
 
 LESSON = "05-scores.ipynb"
+ANSWERS = {"location": "node3", "wish": "node1", "ban": "200 or more", "move": "node3"}
 
 
 def cells(lang: str) -> dict[str, str]:
@@ -33,7 +34,7 @@ def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
     for cell, source in cells("en").items():
         output = journey.run_cell(cell)
         if source.startswith("%%predict"):
-            output.get_by_role("button", name="node3", exact=True).click()
+            output.get_by_role("button", name=ANSWERS[cell], exact=True).click()
             verdict = journey.page.locator(".hasim-predict [role=status]").nth(len(verdicts))
             verdict.wait_for()
             verdicts.append(verdict.inner_text()[0])
@@ -42,7 +43,7 @@ def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
             solve(journey, "en")
         elif cell == "exercise-sum":
             answer(journey, "en")
-    assert ["✔", "✘", "✘", "✘"] == verdicts  # node3 was right only where the wish for it won
+    assert ["✔", "✘", "✘", "✘"] == verdicts  # Only the first answer is correct.
     saved = json.loads(journey.save())
     outputs = [output for cell in saved["cells"] for output in cell.get("outputs", ())]
     assert [] == [output for output in outputs if output["output_type"] == "error"]

@@ -6,6 +6,9 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で稼働しています"}
 NOWHERE = {"en": "httpd is not running on any node", "ja": "httpd はどのノードでも稼働していません"}
+FAIL_COUNT = {"en": "fail count of httpd on node1 is 3", "ja": "node1 での httpd のフェイルカウントは 3 です"}
+STAYS_DOWN = {"en": "stays down until manual recovery", "ja": "手動で復旧するまで停止したままです"}
+STARTED = {"en": "httpd started on node2", "ja": "httpd が node2 で起動"}
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("ja", marks=pytest.mark.slow)])
@@ -18,9 +21,10 @@ def test_output_matches_text(lang: str, lessons: LessonRunner) -> None:
     assert "Connection refused" in get_cell_output(notebook, "treacherous")
     assert get_cell_output(notebook, "mon-both").count("fail-count=3 ") == 2
     assert "Started node2" in get_cell_output(notebook, "mon-both")
-    assert on_node2 in get_cell_output(notebook, "cleanup-node2")
+    assert FAIL_COUNT[lang] in get_cell_output(notebook, "cleanup-node2")
+    assert STARTED[lang] in get_cell_output(notebook, "cleanup-node2")
     assert on_node2 in get_cell_output(notebook, "move")
     assert "cli-ban-web-on-node2" in get_cell_output(notebook, "move-force")
-    assert NOWHERE[lang] in get_cell_output(notebook, "trap-3")
+    assert STAYS_DOWN[lang] in get_cell_output(notebook, "trap-3")
     assert "cli-ban-web-on-node2 web role=Started -inf: node2" in get_cell_output(notebook, "show")
-    assert on_node2 in get_cell_output(notebook, "unmove")
+    assert STARTED[lang] in get_cell_output(notebook, "unmove")

@@ -13,7 +13,8 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert "1 received" in empty
     assert "active\nactive" in empty
     assert "Unable to start votequorum" in empty
-    for cell in ("firewall", "keys", "blackout"):
+    assert "node1 and node2 have quorum" in get_cell_output(notebook, "firewall")
+    for cell in ("keys", "blackout"):
         assert "node1 reports node1 as online" in get_cell_output(notebook, cell)
     assert "1 received" in get_cell_output(notebook, "look-firewalled")
     assert "high-availability" not in get_cell_output(notebook, "look-firewalled")

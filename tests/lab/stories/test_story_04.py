@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 
 @pytest.mark.slow
@@ -10,12 +10,16 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "04-screens.ipynb")
     for part in ("Node Attributes:", "Migration Summary:", "Last change:", "partition with quorum"):
         assert part in get_cell_output(notebook, "screen")
-    assert "vip runs on node1" in get_cell_output(notebook, "stop-httpd")
+    assert "fail count of httpd on node1 is 0" in get_cell_output(notebook, "stop-httpd")
     brief, full = get_cell_output(notebook, "look-httpd").split("crm_mon -1r ")
     assert "httpd" not in brief
+    assert "1 member inactive" in brief
     assert "Stopped (disabled)" in full
     assert "httpd\t(ocf:heartbeat:apache):\t Started node1" in get_cell_output(notebook, "kill-now")
     assert "Connection refused" in get_cell_output(notebook, "kill-now")
+    assert "was down for 9 seconds" in get_cell_output(notebook, "kill-now")
+    killed, detected = (float(row.split()[1]) for row in get_check_output(notebook, "events").splitlines()[1:])
+    assert 8.5 < detected - killed < 9
     log = get_cell_output(notebook, "log")
     steps = (
         "expected 'ok' but got 'not running'",

@@ -10,10 +10,11 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "06-together.ipynb")
     expected = {
         "order": "app runs on node3",
-        "stop-app": "db runs on node2",
-        "stop-db": "app is not running on any node",
+        "crash-db": "app and db were stopped or restarted",
+        "stop-app": "? app was stopped or restarted",
+        "stop-db": "app and db were stopped or restarted",
         "ban-app": "db runs on node3",
-        "stop-group": "app runs on node1",
+        "stop-group": "no resources were stopped or restarted",
     }
     assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
     words = get_cell_output(notebook, "own-words")
