@@ -212,6 +212,15 @@ LESSONS: Final = (
             _NO_FENCING, "rsc_defaults resource-stickiness=100", _format_dummies("app"), remotes=["web1"]
         ),
     ),
+    Lesson("20-tuning", Message("Tuning failure recovery"), minutes=25, topic="tuning", prerequisite=7, setup=_WEB),
+    Lesson(
+        "21-ocf-agent",
+        Message("Writing an OCF resource agent"),
+        minutes=30,
+        topic="agents",
+        prerequisite=10,
+        setup=_build_setup("property stonith-enabled=false no-quorum-policy=ignore"),
+    ),
 )
 """All lessons, in order."""
 

@@ -1,0 +1,124 @@
+"""Lesson 20: tuning the monitor interval and the migration threshold."""
+
+from typing import Final
+
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import find_element, get_site_node
+from hasim.i18n import Message
+from hasim.session import Session
+from hasim.session.sandbox import simulate
+
+MAX_OUTAGE: Final = 20
+MIN_INTERVAL: Final = 10
+MAX_TOTAL: Final = 70
+FIXED_INTERVAL: Final = 30
+RECOVERY_MARGIN: Final = 1
+"""Seconds allowed for stopping and starting the web server."""
+
+
+def get_interval(session: Session) -> float:
+    """Return the shortest interval, in seconds, of httpd's enabled monitors, or infinity if it has none."""
+    httpd = find_element(session, "httpd")
+    operations = [] if httpd is None else [op for op in httpd.walk() if op.tag == "op" and op.get("name") == "monitor"]
+    intervals = [parse_duration(op.get("interval", "0")) for op in operations if is_true(op.get("enabled", "true"))]
+    return min((interval / 1000 for interval in intervals if interval), default=float("inf"))
+
+
+def crash(session: Session) -> Session:
+    """Return a fork in which the web server has crashed once and the cluster has reacted."""
+    node = get_site_node(session)
+    return simulate(session, {"at": node, "run": "pkill -9 httpd"}) if node else session
+
+
+def count_crashes_until_failover(session: Session) -> float:
+    """Return how many crashes it takes until another node serves the site, or infinity if it is more than five."""
+    node = get_site_node(session)
+    for count in range(1, 6) if node else ():
+        session = crash(session)
+        if get_site_node(session) not in (node, ""):
+            return count
+    return float("inf")
+
+
+def recovers_in_time(session: Session) -> bool:
+    """Return whether a crash right after a monitor operation is repaired within `MAX_OUTAGE` seconds."""
+    return get_interval(session) + RECOVERY_MARGIN <= MAX_OUTAGE and bool(get_site_node(crash(session)))
+
+
+INTERVAL: Final = TaskExercise(
+    name="tuning/interval",
+    title=Message("Exercise 1: Meet a downtime target"),
+    text=Message(
+        "A crash of `httpd` must never cause an outage of more than {outage} seconds, including the restart. To limit "
+        "the load, `httpd` must not be checked more often than every {interval} seconds. Change the configuration to "
+        "meet both requirements.",
+        outage=MAX_OUTAGE,
+        interval=MIN_INTERVAL,
+    ),
+    setup=ExerciseSetup(
+        inputs=({"at": "node1", "run": "crm configure set httpd.monitor.interval 60s"}, {"settle": True})
+    ),
+    goals=(
+        TaskGoal(Message("The longest possible outage is within the target"), recovers_in_time),
+        TaskGoal(Message("httpd is not checked too often"), lambda s: get_interval(s) >= MIN_INTERVAL),
+    ),
+    misconceptions=(
+        Misconception(
+            "too-frequent",
+            lambda s: get_interval(s) < MIN_INTERVAL,
+            Message("The monitor now runs too often. Use the longest interval that still meets the target."),
+        ),
+        Misconception(
+            "no-time-for-recovery",
+            lambda s: MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN <= MAX_OUTAGE + RECOVERY_MARGIN,
+            Message("Detection alone can take a whole interval. Leave some time for the restart."),
+        ),
+        Misconception(
+            "average-case",
+            lambda s: MAX_OUTAGE < get_interval(s) <= 2 * MAX_OUTAGE,
+            Message("The average outage is short enough, but a crash right after a check takes longer to detect."),
+        ),
+    ),
+)
+
+THRESHOLD: Final = TaskExercise(
+    name="tuning/threshold",
+    title=Message("Exercise 2: Leave a faulty node in time"),
+    text=Message(
+        "The monitor interval of `httpd` must stay at {interval} seconds. After a single crash, `httpd` should restart "
+        "on the same node. If it keeps crashing there, the outages until it fails over must add up to no more than "
+        "{total} seconds. Choose a migration threshold that meets both requirements.",
+        interval=FIXED_INTERVAL,
+        total=MAX_TOTAL,
+    ),
+    setup=ExerciseSetup(
+        inputs=({"at": "node1", "run": f"crm configure set httpd.monitor.interval {FIXED_INTERVAL}s"}, {"settle": True})
+    ),
+    goals=(
+        TaskGoal(Message("The monitor interval is unchanged"), lambda s: get_interval(s) == FIXED_INTERVAL),
+        TaskGoal(
+            Message("A single crash does not cause a failover"),
+            lambda s: "" != get_site_node(s) == get_site_node(crash(s)),
+        ),
+        TaskGoal(
+            Message("The total outage on a faulty node is within the target"),
+            lambda s: count_crashes_until_failover(s) * (get_interval(s) + RECOVERY_MARGIN) <= MAX_TOTAL,
+        ),
+    ),
+    misconceptions=(
+        Misconception(
+            "shorter-interval",
+            lambda s: get_interval(s) < FIXED_INTERVAL,
+            Message("A shorter interval is not allowed in this exercise. Change `migration-threshold` instead."),
+        ),
+        Misconception(
+            "first-crash-moves",
+            lambda s: count_crashes_until_failover(s) == 1,
+            Message("The next crash would reach the threshold. Raise the threshold, or clean up earlier failures."),
+        ),
+    ),
+)
+
+EXERCISES: Final = (INTERVAL, THRESHOLD)
