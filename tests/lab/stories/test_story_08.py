@@ -8,10 +8,17 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 @pytest.mark.slow
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "08-network.ipynb")
-    expected = {"lost": "on node2", "gateway": "nowhere", "lost-again": "on node2", "missing": "on node2"}
+    expected = {
+        "lost": "the fail count of ping on node1 is 0",
+        "gateway": "vip is not running on any node",
+        "lost-again": "node2 has the highest score for vip",
+        "missing": "httpd and vip were stopped or restarted",
+    }
     assert [] == [
-        cell for cell, truth in expected.items() if f"vip runs {truth}" not in get_cell_output(notebook, cell)
+        cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
+    for cell in ("lost", "lost-again", "missing"):
+        assert "failed over to node2" in get_cell_output(notebook, cell)
     missing = get_cell_output(notebook, "missing-screen")
     assert missing.count(": 1000") == 1
     assert 'host="node1" value="1000"' in missing

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 
 @pytest.mark.slow
@@ -11,8 +11,16 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     expected = {
         "cut": "vip runs on node1 and node2",
         "merge": "vip runs on node2",
-        "unplug": "db runs on node1",
-        "alone": "vip is not running on any node",
+        "unplug": "node1 and node2 have quorum",
+        "pair-cut": "node1 and node2 have quorum",
+        "alone": "no node has quorum",
+        "device-cut": "only node1 has quorum",
     }
-    assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
-    assert get_cell_output(notebook, "device-cut").split("vip runs on ")[1].strip() in ("node1", "node2")
+    assert [] == [
+        cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
+    ]
+    assert "split brain" in get_cell_output(notebook, "pair-cut")
+    assert "split brain" not in get_cell_output(notebook, "device-cut")
+    old, new = (line.split() for line in get_check_output(notebook, "placement").splitlines()[1:])
+    assert (old[2], new[2]) == ("node3", "node1")
+    assert 0 < float(old[-1]) - float(new[-2]) < 1  # db briefly runs on both nodes.

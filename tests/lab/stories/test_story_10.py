@@ -1,20 +1,25 @@
 """Lesson 10: the cell outputs match the lesson text."""
 
+import re
+
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 
 @pytest.mark.slow
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "10-fencing.ipynb")
     expected = {
-        "cut": "vip runs on node1",
-        "stop-fails": "slow runs on node1",
-        "dead": "vip is not running on any node",
+        "cut": "node2 was fenced",
+        "stop-fails": "node2 was fenced",
+        "dead": "stays down until manual recovery",
     }
     assert [] == [
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
-    assert "ERROR" not in get_cell_output(notebook, "device")
-    assert get_cell_output(notebook, "confirm").strip()
+    assert "ERROR" not in get_cell_output(notebook, "device") + get_cell_output(notebook, "priority")
+    race = re.findall(r"(?m)^\d+ +[\d.]+ +(node\d) +(fenc\w+)", get_check_output(notebook, "race"))
+    assert race == [("node2", "fencing"), ("node1", "fencing"), ("node2", "fenced")]
+    assert "slow failed over to node1" in get_cell_output(notebook, "stop-fails")
+    assert "failed over to node2" in get_cell_output(notebook, "confirm")

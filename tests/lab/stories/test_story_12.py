@@ -9,10 +9,15 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "12-clones.ipynb")
     expected = {
-        "standby": "worker runs on node1 and node3",  # the DC's entry came last, so its instance had the highest number
-        "crash": "vip runs on node2",
-        "cleanup-alone": "pg runs on node2",
+        "standby": "worker runs on node1 and node3",
+        "crash": "pg is promoted on node2",
+        "cleanup-alone": "the fail count of pg on node1 is INFINITY",
+        "rejoin": "pg is promoted on node2",
     }
-    assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
+    assert [] == [
+        cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
+    ]
+    assert "worker stopped on node1" in get_cell_output(notebook, "clone-max")
+    assert "vip failed over to node2" in get_cell_output(notebook, "crash")
     assert "data may be inconsistent" in get_cell_output(notebook, "reason")
-    assert "Cleaned up pg" in get_cell_output(notebook, "rejoin")
+    assert "pg started on node1" in get_cell_output(notebook, "rejoin")

@@ -8,9 +8,13 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 @pytest.mark.slow
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "13-moving.ipynb")
-    expected = {"cleanup": "on node2", "last-node": "nowhere", "lifetime": "on node1"}
+    expected = {
+        "cleanup": "node2 has the highest score for vip",
+        "last-node": "httpd is not running on any node",
+        "lifetime": "the score of vip on node1 is 200",
+    }
     assert [] == [
-        cell for cell, truth in expected.items() if f"httpd runs {truth}" not in get_cell_output(notebook, cell)
+        cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
     assert "last node in the cluster" in get_cell_output(notebook, "ban")
     assert "location cli-prefer-web" in get_cell_output(notebook, "lifetime")
