@@ -4,12 +4,12 @@
   const FILES = []; // [URL, bytes], filled in by build.py
   const MESSAGES = {
     en: {
-      title: "Your cluster starts, in this browser",
-      steps: ["Fetching it", "Starting Python", "Starting two servers"], skip: "Read the lesson meanwhile",
+      title: "Starting your cluster in the browser",
+      steps: ["Downloading files", "Starting Python", "Starting two servers"], skip: "Read the lesson while you wait",
     },
     ja: {
-      title: "このブラウザの中でクラスタを起動しています",
-      steps: ["読み込んでいます", "Python を起動しています", "サーバを 2 台起動しています"], skip: "先にレッスンを読む",
+      title: "ブラウザ上でクラスタを起動しています",
+      steps: ["ファイルをダウンロードしています", "Python を起動しています", "サーバを 2 台起動しています"], skip: "先にレッスンを読む",
     },
   };
   const STYLE = `

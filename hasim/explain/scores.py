@@ -38,7 +38,7 @@ class ScoreBreakdown:
     >>> from hasim import Session
     >>> print(Session("tutorial").why("vip", "node1"))
     vip on node1: INFINITY
-       INFINITY  stickiness: it runs here now
+       INFINITY  stickiness on the current node
     ...
     """
 
@@ -116,7 +116,7 @@ def describe_score_cause(cause: ScoreCause, lang: str = "en") -> str:
     --------
     >>> from hasim import Session
     >>> describe_score_cause(Session("tutorial").why("vip", "node1").causes[0])
-    'stickiness: it runs here now'
+    'stickiness on the current node'
     """
     if cause.detail is not None and cause.detail.key == "apart":
         return translate("cause.apart", lang, id=cause.id, resource=cause.resource)

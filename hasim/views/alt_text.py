@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from hasim.cib import INFINITY
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.i18n import format_list, has_message, join_sentences, translate
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 
@@ -23,9 +23,9 @@ def describe_placement(view: ClusterView, lang: str) -> str:
 
 def _describe_node(node: NodeView, lang: str) -> str:
     dc = translate("placement.sentence.dc", lang) if node.dc else ""
-    return translate(
-        "placement.sentence.node", lang, node=node.name, state=translate(f"node.{node.state}", lang), dc=dc
-    )
+    key = f"placement.state.{node.state}"  # Some state labels do not fit into a sentence.
+    state = translate(key if has_message(key) else f"node.{node.state}", lang)
+    return translate("placement.sentence.node", lang, node=node.name, state=state, dc=dc)
 
 
 def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:

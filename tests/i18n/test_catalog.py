@@ -82,7 +82,7 @@ def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
 def test_japanese_is_japanese() -> None:
     same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join", "sentence.pair"}
     same |= {"fact.clone-max", "fact.clone-node-max", "fact.on-fail", "fact.node", "fact.unmanaged"}
-    same |= {"kind.transition", "panel.travel.first", "event.transition", "command.tool.crm", "command.tool.pcs"}
+    same |= {"panel.travel.first", "command.tool.crm", "command.tool.pcs"}
     same |= {"film.clause.continued", "film.ms_per_character", "predict.subject"}
     japanese = read_entries("ja")
     assert [] == [key for key in read_entries("en").keys() - same if japanese[key][0].isascii()]

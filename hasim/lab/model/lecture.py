@@ -3,7 +3,7 @@
 A script has the format of a session file's inputs. An input with a `note` begins a scene, those without one belong to
 it; if no input has a note, each one that is not a mere wait begins a scene. A note is a text, or texts by language:
 
-    {"note": {"en": "httpd dies.", "ja": "httpd が落ちます。"}, "hide": true, "at": "node1", "run": "pkill -9 httpd"}
+    {"note": {"en": "httpd crashes.", "ja": "httpd が異常終了します。"}, "hide": true, "at": "node1", "run": "pkill -9 httpd"}
     {"settle": true}
 
 With `hide`, the outcome is hidden until the teacher reveals it, so that the class can predict it. A line with only a
@@ -90,7 +90,7 @@ def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
     note = row.get("note", "")
     if isinstance(note, str) or (isinstance(note, Mapping) and all(isinstance(text, str) for text in note.values())):
         return note
-    raise SessionError(f'{number}: "note" is {note!r}, not a text or texts by language')
+    raise SessionError(f'{number}: "note" must be a string or a mapping from language to string, not {note!r}')
 
 
 class Lecture:

@@ -16,8 +16,8 @@ const createElement = (tag, className, textContent = "") => Object.assign(docume
 
 const formatResumeCode = (enabled) => `from hasim.lab.dock import DOCK\nDOCK.resuming = ${enabled ? "True" : "False"}\ndel DOCK`;
 const MESSAGES = {
-  en: { notice: "The cluster ended with its kernel.", restore: "Bring it back" },
-  ja: { notice: "クラスタはカーネルとともに終了しました。", restore: "続きから再開する" },
+  en: { notice: "The simulation ended because the kernel stopped.", restore: "Restore the session" },
+  ja: { notice: "カーネルが停止したため、シミュレーションが終了しました。", restore: "セッションを復元" },
 };
 // Run when a kernel starts: `%%on` works before the first cell, and modules load while the learner reads.
 const PRELOAD_CODE = `

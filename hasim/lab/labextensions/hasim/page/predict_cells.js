@@ -10,8 +10,8 @@ const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
 const RENDER_TIMEOUT = 10_000; // ms; a question that fails to render must not block the notebook
 const MESSAGES = {
   en: {
-    run: "Run the cell above and answer its question to read on.",
-    answer: "Answer the question above to read on.",
+    run: "Run the cell above and answer its question to continue.",
+    answer: "Answer the question above to continue.",
   },
   ja: {
     run: "上のセルを実行して質問に答えると、続きが表示されます。",
