@@ -60,4 +60,4 @@ def test_removed_resource_is_reported() -> None:
     session.settle()
     session.run("node1", "crm configure delete mail")
     marks = get_exercise("scores/home").evaluate(session).goals
-    assert marks[-1] == ("mail: still the service that it was at the start", False)
+    assert marks[-1] == ("mail: the original service has not been replaced", False)

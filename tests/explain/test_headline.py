@@ -65,7 +65,10 @@ def test_planned_promotion() -> None:
     cib = build_cluster(
         clone, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "master-d"): "10"}
     )
-    assert explain_resource(cib, NOW, "c").cause == "d is to be promoted on n2: promotion score set by its agent (10)."
+    assert (
+        explain_resource(cib, NOW, "c").cause
+        == "d is to be promoted on n2: promotion score set by the resource agent (10)."
+    )
 
 
 def test_planned_stop_of_clone_instance() -> None:

@@ -27,4 +27,4 @@ def test_connectivity_is_shown_for_more_than_two_nodes() -> None:
 
 
 def test_duplicate_instance_is_drawn_twice() -> None:
-    assert render_cuts(2, ("node1", "node2")).count(">runs twice<") == 2
+    assert render_cuts(2, ("node1", "node2")).count(">multiple active<") == 2

@@ -98,8 +98,8 @@ def test_unknown_keys_languages_and_missing_fields_raise() -> None:
 
 
 def test_count_selects_the_plural_form() -> None:
-    assert "(a session of 1 input is opened)" == translate("keep.opened", "en", count=1)
-    assert "(a session of 0 inputs is opened)" == translate("keep.opened", "en", count=0)
+    assert "(open a session with 1 step)" == translate("keep.opened", "en", count=1)
+    assert "(open a session with 0 steps)" == translate("keep.opened", "en", count=0)
     assert ["1 thing", "1.5 things"] == [translate("change.things", "en", count=count) for count in ("1", "1.5")]
 
 

@@ -62,7 +62,7 @@ def test_power_off_is_noticed_and_power_on_brings_the_node_back(board: Board) ->
 def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert where(board, "httpd") == ["node2"]
-    assert get_barred(board) == {"node1": ["web: forbidden by cli-ban-web-on-node1"]}
+    assert get_barred(board) == {"node1": ["web: banned by cli-ban-web-on-node1"]}
     board.unmove("web")
     assert get_barred(board) == {}
     assert where(board, "httpd") == ["node2"]
@@ -72,7 +72,7 @@ def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None
     board.view.run_menu_item("overflow", "auto")
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
-    assert get_items(board)["node1"]["httpd"] == "dead, not noticed yet"
+    assert get_items(board)["node1"]["httpd"] == "down, not yet detected"
     before = board.session.time
     board.step()
     assert "connection refused" in board.controller.outcome.printed

@@ -21,7 +21,7 @@ MEASURE = """() => {
 SUBJECTS = {
     "scores": ("stickiness", "app-prefers-node1", "200"),
     "quorum": ("Quorum device", "votes for node1", "no quorum"),
-    "watchdog": ("reset in", "UNCLEAN", "counts as fenced in"),
+    "watchdog": ("reset in", "UNCLEAN", "assumed fenced in"),
 }
 
 

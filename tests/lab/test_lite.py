@@ -126,7 +126,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hs-diagram")
-    assert "利用者" in page.inner_text(".hs-client")  # the language of the folder
+    assert "クライアント" in page.inner_text(".hs-client")  # the language of the folder
     assert 1 <= page.locator(".hasim-controls").count()
     clicked(page)
     photograph(page)
@@ -156,7 +156,7 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-act-kill")
-    assert "from node2" in page.inner_text(".hs-client")
+    assert "served by node2" in page.inner_text(".hs-client")
     page.locator(".hasim-tabs > .lm-TabBar:visible").get_by_text(translate("tab.terminal", "en")).click()
     check_command_and_edit(page, uses_jupyterlab_components=True)
     photograph(page)

@@ -81,4 +81,4 @@ def test_recorded_sessions_are_told_in_both_languages(path: Path) -> None:
 def test_the_table_of_events_is_in_the_language_of_the_session() -> None:
     session = Session("tutorial", lang="ja")
     session.fault("power-off", node="node2")
-    assert list(session.events()["text"])[:1] == ["node2 の電源が落ちる"]
+    assert list(session.events()["text"])[:1] == ["node2 の電源断"]

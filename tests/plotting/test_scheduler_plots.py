@@ -73,12 +73,12 @@ def test_every_constraint_is_labeled(lang: str) -> None:
 def test_omitted_constraints_are_counted() -> None:
     texts = read_texts(plot_constraints(large()).figure)
     shown = sum(bool(re.match(r"(location|colocation|order)( |$)", text)) for text in texts)
-    assert f"Constraints: {len(large().constraints.children) - shown} more not shown." in texts
+    assert f"{len(large().constraints.children) - shown} more constraints are not shown." in texts
 
 
 def test_transition_shows_progress() -> None:
     ax = plot_transition(story("halfway"))
-    assert {"▶ in flight", "pending", "node1", "node2"} <= set(read_texts(ax.figure))
+    assert {"▶ in progress", "pending", "node1", "node2"} <= set(read_texts(ax.figure))
     assert "stop vip on node1 (after stop httpd on node1): pending." in ax.get_label()
 
 

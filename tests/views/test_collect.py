@@ -46,7 +46,7 @@ def test_world_and_session_give_the_same_view(session: Session) -> None:
 def test_bare_servers_run_no_cluster() -> None:
     session = Session("bare", dialect="1.1")
     assert [node.state for node in build_cluster_view(session).nodes] == ["stopped", "stopped"]
-    assert describe_placement(build_cluster_view(session), "en") == "No cluster is running on node1 and node2."
+    assert describe_placement(build_cluster_view(session), "en") == "The cluster is not running on node1 and node2."
 
 
 def test_each_partition_reports_its_own_nodes(session: Session) -> None:
@@ -119,7 +119,7 @@ def test_unmanaged_resource(session: Session) -> None:
     session.settle()
     resources = {resource.id: resource for resource in build_cluster_view(session).resources}
     assert (resources["httpd"].managed, resources["vip"].managed) == (False, True)
-    assert "httpd is not managed" in describe_placement(build_cluster_view(session), "en")
+    assert "httpd is unmanaged" in describe_placement(build_cluster_view(session), "en")
 
 
 @pytest.mark.conformance
@@ -140,7 +140,7 @@ def test_graph_edges_and_alt_text_match_running(name: str) -> None:
     }
     text = describe_placement(build_cluster_view(session), "en")
     for resource, nodes in running.items():
-        assert f"{resource} runs " + (f"on {nodes[0]}" if nodes else "nowhere") in text
+        assert f"{resource} " + (f"runs on {nodes[0]}" if nodes else "is not running") in text
 
 
 @pytest.mark.conformance

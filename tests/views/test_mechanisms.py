@@ -132,7 +132,7 @@ def test_watchdog_countdown_ends_at_the_reset(fault: str, reason: str) -> None:
     session.settle()
     session.run("node1", "crm configure property stonith-watchdog-timeout=10")
     session.settle()
-    assert list_facts(session, "node3") == ["watchdog fed (5 s timeout)"]
+    assert list_facts(session, "node3") == ["watchdog armed (5 s timeout)"]
     if fault == "unplug":
         session.fault("unplug", node="node3")
     else:

@@ -80,5 +80,5 @@ def test_transition_of_a_lost_dc_is_not_reported_as_completed() -> None:
 
 
 def test_unknown_number_lists_the_available_ones() -> None:
-    with pytest.raises(ValueError, match=r"No transition 99 .* 5, 4, 3"):
+    with pytest.raises(ValueError, match=r"Transition 99 .* 5, 4, 3"):
         story("failover").transition_graph(99)

@@ -85,4 +85,4 @@ def test_a_second_tab_shows_the_same(journey: Journey) -> None:
 
 def test_a_cell_without_a_cluster_says_which_one_makes_it(journey: Journey) -> None:
     journey.lab(KILL)
-    assert "Run the cell that makes one" in journey.page.inner_text(".jp-OutputArea-output")
+    assert "This notebook has no cluster yet" in journey.page.inner_text(".jp-OutputArea-output")

@@ -32,7 +32,7 @@ def test_play_jump_fork_and_compare(journey: Any) -> None:
     page.wait_for_selector(".hasim-play[disabled]")
     page.select_option(".hasim-interest select", index=2)
     journey.click(".hasim-earlier")
-    journey.shows(".hasim-log", "fail count changes")
+    journey.shows(".hasim-log", "fail count change")
     journey.photograph("travel-jump")
     page.fill(".hasim-branch input", "what if")
     page.click(".hasim-fork")

@@ -65,7 +65,7 @@ def test_a_session_is_passed_on_as_link_file_and_report(journey: Any, tmp_path: 
     journey.photograph("keep")
     report = downloaded(journey, ".hasim-keep-report-file", tmp_path / "report.html")
     assert '<html lang="ja">' in report
-    assert "httpd は node1 で 1 回故障" in report
+    assert "httpd は node1 で 1 回故障しました" in report
     journey.click(".hasim-act-undo")
     page.fill(".hasim-keep-paste textarea", f"https://example.org/#{link}")
     journey.click(".hasim-keep-open")

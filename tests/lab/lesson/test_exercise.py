@@ -68,7 +68,7 @@ def test_restart_restores_initial_state() -> None:
 def test_quiz_stores_answer_and_plays_inputs() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.check()
-    assert "Choose an answer, then check it" in page(panel)
+    assert "Select an answer, and then click Check" in page(panel)
     assert panel._answers is not None
     panel._answers.value = "node2"
     assert '"answer": "node2"' in panel.session.dumps()
@@ -97,7 +97,7 @@ def test_an_exam_gives_no_hints() -> None:
     verdict = panel.check()
     assert verdict.hint
     assert verdict.hint not in page(panel)
-    assert "not yet" in page(panel)
+    assert "not met" in page(panel)
 
 
 def test_exam_number_is_saved() -> None:
@@ -129,7 +129,7 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
     return exercise(name, lang=lang)
 
 
-@pytest.mark.parametrize(("lang", "told"), [("en", "as you left it"), ("ja", "前回のまま")])
+@pytest.mark.parametrize(("lang", "told"), [("en", "previous work has been restored"), ("ja", "前回の作業内容を復元")])
 def test_rerun_restores_task(folder: Path, lang: str, told: str) -> None:
     name = "failover/bring-back"
     panel = cell(name, lang)

@@ -46,4 +46,4 @@ def test_cells_work_on_the_exercise_that_the_learner_went_back_to(journey: Journ
     journey.shows(front, "Exercise 1")
     journey.add_cell("%%on node1\ncrm resource cleanup httpd")
     journey.page.click(".hasim-exercise-check")
-    journey.shows(".hasim-verdict", "all fail counts are cleared (reached)")
+    journey.shows(".hasim-verdict", "all fail counts are cleared (met)")

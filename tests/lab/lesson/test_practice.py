@@ -103,13 +103,13 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
             test.answer(truth if phase == AFTER or number < 3 else wrong)
         page = test.widget.children[0].value
         assert page.count("✔") == (8 if phase == AFTER else 3)
-    assert {"en": "Before the course it was 3.", "ja": "コース前の正解は 3 問でした。"}[lang] in page
+    assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
     grades = [grade_session("", path.read_text(encoding="utf-8")) for path in sorted(folder.glob("short-test.*"))]
     assert sum(item.done for item in grades) == 11
     assert {item.exercise.partition("/")[0] for item in grades} == {BEFORE, AFTER}
     learners = [LearnerGrades("hanako", tuple(grades)), LearnerGrades("taro", tuple(grades[:5]))]
     summary = summarize_learning_gain(learners, lang)
-    assert {"en": "38 % right before the course, 100 % after it", "ja": "コース前 38 %、コース後 100 %"}[
+    assert {"en": "38% correct before the course and 100% after it", "ja": "受講前が 38%、受講後が 100%"}[
         lang
     ] in summary
 

@@ -37,7 +37,7 @@ def test_the_same_can_be_typed_on_several_nodes(session: Session, capsys: pytest
 
 def test_a_cell_is_saved_as_a_file(session: Session, capsys: pytest.CaptureFixture[str]) -> None:
     magics.write("node1 node2 /etc/motd", "hello\nthere\n")
-    assert capsys.readouterr().out == "node1: /etc/motd saved, 2 lines\nnode2: /etc/motd saved, 2 lines\n"
+    assert capsys.readouterr().out == "node1: saved /etc/motd (2 lines)\nnode2: saved /etc/motd (2 lines)\n"
     assert session.run("node2", "cat /etc/motd").stdout == "hello\nthere\n"
 
 

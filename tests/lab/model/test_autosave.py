@@ -66,7 +66,7 @@ def test_a_board_made_again_offers_to_resume(folder: str, lang: str) -> None:
     board.undo()
     again = make(folder, lang=lang)
     assert again.session.history == ()
-    assert {"en": "2 inputs were kept", "ja": "入力 2 件"}[lang] in bar(again)
+    assert {"en": "(2 steps)", "ja": "操作 2 件"}[lang] in bar(again)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert bar(again) == ""
@@ -214,7 +214,7 @@ def test_a_file_that_cannot_be_read_is_set_aside(folder: str, damage: str) -> No
     (name,) = files(folder)
     Path(folder, name).write_text(damage, encoding="utf-8")
     again = make(folder)
-    assert "cannot be read" in bar(again)
+    assert "could not be read" in bar(again)
     again.session.wait(2)
     assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
 
@@ -243,7 +243,7 @@ def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
     again = make(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert "was not finished" in bar(again)
+    assert "stopped before it finished" in bar(again)
     assert again.session.dumps() == board.session.dumps()
 
 
@@ -336,7 +336,7 @@ def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
     again = make(folder)
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
-    assert "From input 2 on" in bar(again)
+    assert "Starting at step 2" in bar(again)
 
 
 def test_two_boards_of_a_kernel_have_two_files(folder: str) -> None:

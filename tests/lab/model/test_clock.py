@@ -109,7 +109,7 @@ def test_forgotten_clock_pauses(board: Board, wait: Wait, monkeypatch: pytest.Mo
     assert board.controller.clock_running
     wait(board, 20)
     assert not board.controller.clock_running
-    assert "without input" in board.controller.outcome.error
+    assert "of inactivity" in board.controller.outcome.error
 
 
 def test_error_ends_the_task(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:

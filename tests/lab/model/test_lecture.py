@@ -42,7 +42,7 @@ def test_each_next_shows_a_scene_and_back_takes_it_back(board: Board) -> None:
     assert board.session.running()["httpd"] == ["node2"]
     after = board.session.world
     board.controller.lecture.next_scene()
-    assert board.controller.outcome.lines == ["(the script is at its end)"]
+    assert board.controller.outcome.lines == ["(end of the script)"]
     assert board.session.world is after
     board.controller.lecture.previous_scene()
     assert len(board.session.history) == 2

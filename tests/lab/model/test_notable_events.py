@@ -51,15 +51,15 @@ def test_a_jump_may_ask_for_one_kind(board: Board) -> None:
 def test_the_log_says_what_a_jump_found(board: Board) -> None:
     board.controller.seek_notable(False, "fail-count")
     board.controller.seek_notable(True, "fail-count")
-    assert "(to moment 9 of 9)" in board.controller.outcome.lines or board.controller.outcome.lines == [
-        "There is nothing of interest in that direction."
+    assert "(go to step 9 of 9)" in board.controller.outcome.lines or board.controller.outcome.lines == [
+        "There are no more notable events in that direction."
     ]
     board.controller.seek(0)
     board.controller.seek_notable(True, "move")
-    assert "a resource moves: httpd: node1 → nowhere" in board.controller.outcome.printed
+    assert "resource move: httpd: node1 → nowhere" in board.controller.outcome.printed
     board.controller.seek_notable(True, "quorum")
-    assert board.controller.outcome.lines == ["There is nothing of interest in that direction."]
+    assert board.controller.outcome.lines == ["There are no more notable events in that direction."]
 
 
 def test_the_list_names_what_is_of_interest(board: Board) -> None:
-    assert "● fail count changes" in board.view.panels.open("inputs")._list.value
+    assert "● fail count change" in board.view.panels.open("inputs")._list.value

@@ -75,4 +75,4 @@ def test_where_no_time_passed_nothing_is_begun() -> None:
     verbs.session.apply(KILL)
     verbs.split_last_wait()
     assert len(verbs.branches.names) == 1
-    assert verbs.outcome.lines == ["The last input let no time pass, or nothing happened meanwhile."]
+    assert verbs.outcome.lines == ["The last step has no events to replay."]

@@ -59,7 +59,7 @@ def test_a_command_is_shown_with_the_prompt_of_its_shell(cwd: str, shown: str) -
 
 def test_a_power_button_is_a_fault_with_words() -> None:
     assert create_power_action("node1", False, "en").data == {"fault": "power-off", "node": "node1"}
-    assert create_power_action("node1", True, "ja").note == "（node1 の電源ボタンを押す）"
+    assert create_power_action("node1", True, "ja").note == "（node1 の電源を入れる）"
 
 
 def element(session: Session, name: str) -> Element:

@@ -87,7 +87,7 @@ def test_branches_are_renamed_and_deleted(board: Board) -> None:
     board.controller.rename_branch("two")
     assert board.controller.branches.names == ("main", "two")
     assert board.session.name == "two"
-    for name, why in (("main", "already"), (" ", "Give the branch a name")):
+    for name, why in (("main", "already"), (" ", "Enter a name for the branch")):
         board.controller.rename_branch(name)
         assert why in board.controller.outcome.error
     board.standby("node1")

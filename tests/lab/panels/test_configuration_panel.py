@@ -40,7 +40,7 @@ def test_applying_is_one_undo_and_inputs_of_the_session(board: Board) -> None:
     panel._apply.click()
     assert board.session.running()["httpd"] == []
     assert board.controller.outcome.lines == [
-        "(/root/cluster.crm is saved on node1)",
+        "(save /root/cluster.crm on node1)",
         "[root@node1 ~]# crm configure load update /root/cluster.crm",
     ]
     again = Session.loads(board.session.dumps())

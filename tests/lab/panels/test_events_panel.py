@@ -63,9 +63,9 @@ def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: E
     assert view is not None
     assert view.failcounts == {"httpd": {"node1": 1}}
     assert shown(panel) == len(every)
-    assert "(taken back)" in panel._table.html
+    assert "(undone)" in panel._table.html
     panel._table.hear({"value": str(every[-1].moment)})
-    assert "(taken back)" not in panel._table.html
+    assert "(undone)" not in panel._table.html
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -81,7 +81,7 @@ def test_a_panel_that_fails_says_so(start: Session) -> None:
 @pytest.mark.parametrize(
     ("line", "said", "statement"),
     [
-        ("crm resource stop vip", "somebody asked for it to be stopped", "meta target-role=Stopped"),
+        ("crm resource stop vip", "fencing was requested to be stopped", "meta target-role=Stopped"),
         (
             "crm configure property stop-all-resources=true",
             "asks for everything to be stopped",

@@ -26,7 +26,7 @@ def test_the_journal_and_every_log_file_can_be_read(board: Board, panel: LogsPan
             panel._file.value = path
             text = str(machine.journal) if not path else machine.files.read(path)
             lines = len(text.splitlines())
-            assert f"{lines} of {lines} line{'s' * (lines != 1)}, 0 of them new" in panel._shown.html
+            assert f"{lines} of {lines} line{'s' * (lines != 1)} (0 new)" in panel._shown.html
     assert "/var/log/cluster/corosync.log" in dict(panel._file.options)
 
 
@@ -47,7 +47,7 @@ def test_lines_are_filtered(panel: LogsPanel, board: Board) -> None:
     wanted = [line for line in lines if "transition" in line.casefold()]
     assert f"{len(wanted)} of {len(lines)} lines" in panel._shown.html
     panel._text.value = "no such words"
-    assert "No such lines." in panel._shown.html
+    assert "No lines match." in panel._shown.html
 
 
 def test_who_does_not_follow_keeps_what_is_shown(panel: LogsPanel, board: Board) -> None:

@@ -51,7 +51,7 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
     assert board.session.view().failcounts == {"httpd": {"node1": 2}}  # type: ignore[union-attr]
 
 
-@pytest.mark.parametrize(("name", "why"), [(" ", "Give the branch a name"), ("main", "already")])
+@pytest.mark.parametrize(("name", "why"), [(" ", "Enter a name for the branch"), ("main", "already")])
 def test_a_branch_needs_a_name_of_its_own(board: Board, name: str, why: str) -> None:
     board.controller.fork_branch(name)
     assert why in board.controller.outcome.error

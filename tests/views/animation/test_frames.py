@@ -61,7 +61,7 @@ def test_summary_of_kill_in_japanese() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lang", "mark", "word"), [("en", "runs twice", "plit brain"), ("ja", "二重に稼働", "スプリットブレイン")]
+    ("lang", "mark", "word"), [("en", "multiple active", "plit brain"), ("ja", "二重起動", "スプリットブレイン")]
 )
 def test_split_brain_marks_duplicate_instances(lang: str, mark: str, word: str) -> None:
     session = Session("tutorial")
@@ -105,7 +105,7 @@ def test_read_only_command_gives_single_frame() -> None:
         (run_and_settle("reboot"), "node1 was rebooted"),
         (
             run_and_settle("kill -9 $(pidof pacemaker-controld)"),
-            "pacemaker-controld terminated on node1",
+            "pacemaker-controld crashed on node1",
         ),
         (
             ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True}),

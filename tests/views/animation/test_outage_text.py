@@ -27,18 +27,18 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     [
         ([], ""),
         (KILLS[:3], ""),
-        (KILLS, "Visitors are refused. No node is running httpd: failed on node1 and node2."),
+        (KILLS, "Client connections are refused. No node is running httpd: failed on node1 and node2."),
         (
             [("node1", "crm resource ban web node2"), *KILLS[:3]],
-            "Visitors are refused. No node is running httpd: failed on node1 and banned from node2.",
+            "Client connections are refused. No node is running httpd: failed on node1 and banned from node2.",
         ),
         (
             [("node1", "crm node standby node1"), ("node1", "crm node standby node2")],
-            "Visitors get no response. No node is running vip and httpd: node1 and node2 in standby.",
+            "Clients get no response. No node is running vip and httpd: node1 and node2 in standby.",
         ),
         (
             [("node1", "crm resource stop web")],
-            "Visitors get no response. No node is running vip and httpd. Click a resource to ask why.",
+            "Clients get no response. No node is running vip and httpd. Click a resource to find out why.",
         ),
     ],
 )
@@ -54,5 +54,5 @@ def test_undetected_failure() -> None:
     session = run_commands(KILLS[0], settle=False)
     assert (
         describe_outage(build_cluster_view(session.world), "en")
-        == "Visitors are refused. The failure has not been detected yet."
+        == "Client connections are refused. The failure has not been detected yet."
     )

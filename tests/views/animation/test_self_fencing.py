@@ -10,7 +10,7 @@ from tests.views.animation.helpers import animate, check_invariants, run_and_set
 
 @pytest.mark.parametrize(
     ("lang", "words"),
-    [("en", "reset by the watchdog after losing quorum"), ("ja", "クォーラムを失って watchdog でリセットされ")],
+    [("en", "reset by the watchdog after losing quorum"), ("ja", "クォーラムを失ってウォッチドッグでリセットされ")],
 )
 def test_reset_after_lost_quorum(lang: str, words: str) -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
@@ -22,4 +22,4 @@ def test_reset_after_lost_quorum(lang: str, words: str) -> None:
 def test_reset_after_sbd_message() -> None:
     session = cluster(2, "/dev/sde", properties="stonith-enabled=false")
     animation = animate(session, *run_and_settle("sbd -d /dev/sde message node2 reset"))
-    assert "node2 self-fenced on an SBD message" in animation.summary
+    assert "node2 self-fenced after an SBD message" in animation.summary
