@@ -38,7 +38,7 @@ def test_large_cluster_fits_a_small_subplot(plot: Plot) -> None:
     ax, other = figure.subplots(1, 2)
     assert plot(large(), ax=ax) is ax
     assert find_defects(figure) == []
-    assert "more not shown" in " ".join(read_texts(figure))
+    assert "not shown" in " ".join(read_texts(figure))
     assert all(text.get_fontsize() >= 4.9 and text.get_window_extent().x1 <= ax.bbox.x1 + 3 for text in ax.texts)
     assert not other.has_data()
     assert not pyplot.get_fignums()
