@@ -27,14 +27,14 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     [
         ([], ""),
         (KILLS[:3], ""),
-        (KILLS, "Client connections are refused. No node is running httpd: failed on node1 and node2."),
+        (KILLS, "Client connections are refused. No node is running httpd (failed on node1 and node2)."),
         (
             [("node1", "crm resource ban web node2"), *KILLS[:3]],
-            "Client connections are refused. No node is running httpd: failed on node1 and banned from node2.",
+            "Client connections are refused. No node is running httpd (failed on node1 and banned from node2).",
         ),
         (
             [("node1", "crm node standby node1"), ("node1", "crm node standby node2")],
-            "Clients get no response. No node is running vip and httpd: node1 and node2 in standby.",
+            "Clients get no response. No node is running vip and httpd (node1 and node2 in standby).",
         ),
         (
             [("node1", "crm resource stop web")],
