@@ -69,4 +69,4 @@ def _print_transcript(session: Session) -> None:
             when = to_local_time(step.world.start + record.time / 1000, step.world.timezone)
             print(escape_control_characters(f"   {when:%H:%M:%S} {record.text}"))
     for name, nodes in session.running().items():
-        print(escape_control_characters(f"{name}: {', '.join(nodes) or 'runs nowhere'}"))
+        print(escape_control_characters(f"{name}: {', '.join(nodes) or 'not running'}"))

@@ -98,7 +98,7 @@ def render_animated_svg(frames: Sequence[AnimationFrame], lang: str, title: str 
     '<svg'
     """
     if not frames:
-        raise ValueError("a film needs at least one frame")
+        raise ValueError("an animation needs at least one frame")
     return _SvgRenderer(frames, lang).render(title or frames[-1].text)
 
 

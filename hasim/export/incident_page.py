@@ -44,7 +44,7 @@ def render_incident_page(incident: RecordedIncident, lang: str, zone: tzinfo = U
         If the incident has no transitions.
     """
     if not incident.transitions:
-        raise ValueError("no decisions")
+        raise ValueError("at least one transition is required")
     items = list(animate_incident(incident, lang, zone))
     animated = [item for item in items if item.frames]
     uneventful = [item.transition for item in items if not item.frames]

@@ -333,6 +333,6 @@ def test_tickets_survive_an_import_and_an_election() -> None:
     source.settle()
     session = Session.from_config(source.run("node1", "cibadmin -Q").stdout)
     session.settle()
-    assert "is elected DC" not in " ".join(str(record) for record in session.records())
+    assert "elected DC" not in " ".join(str(record) for record in session.records())
     session.power("node1", on=False)
     assert "<tickets>" in session.run("node2", "cibadmin -Q").stdout

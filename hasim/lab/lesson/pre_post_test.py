@@ -53,7 +53,7 @@ def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
     ['node2']
     """
     if phase not in PHASES:
-        raise ValueError(f"{phase!r}: the short test is taken {' or '.join(map(repr, PHASES))} the course")
+        raise ValueError(f"phase must be {' or '.join(map(repr, PHASES))}, not {phase!r}")
     return PrePostTestPanel(phase, lang or language())
 
 

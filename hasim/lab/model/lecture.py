@@ -3,7 +3,7 @@
 A script has the format of a session file's inputs. An input with a `note` begins a scene, those without one belong to
 it; if no input has a note, each one that is not a mere wait begins a scene. A note is a text, or texts by language:
 
-    {"note": {"en": "httpd crashes.", "ja": "httpd が異常終了します。"}, "hide": true, "at": "node1", "run": "pkill -9 httpd"}
+    {"note": {"en": "A crash", "ja": "異常終了"}, "hide": true, "at": "node1", "run": "pkill -9 httpd"}
     {"settle": true}
 
 With `hide`, the outcome is hidden until the teacher reveals it, so that the class can predict it. A line with only a

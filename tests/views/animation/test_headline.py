@@ -46,7 +46,9 @@ def test_failure_before_power_loss_is_listed_first() -> None:
         "vip and httpd are waiting for node1 to be fenced."
     )
     events = [event.text for frame in animation.frames for event in frame.events]
-    failure = next(index for index, text in enumerate(events) if text.startswith("Monitoring detected a failure of switch"))
+    failure = next(
+        index for index, text in enumerate(events) if text.startswith("Monitoring detected a failure of switch")
+    )
     assert failure < events.index("node1 lost power.") < events.index("node1 could not be fenced.")
 
 
