@@ -1,15 +1,16 @@
 """Build the site: `python docs/build.py [FOLDER]`. Warnings count as errors. Only --live uses the network.
 
-The command line:
+Examples:
 
-    python docs/build.py                 the docs; runs all lessons, which takes some minutes
-    python docs/build.py --live          also the lessons to play in the browser, in the folder `live` (takes npm)
-    python docs/build.py --lessons 1    only lessons whose names begin like this, comma-separated; "" for none
+    python docs/build.py                 the documentation and all lessons, which takes several minutes
+    python docs/build.py --live          also the JupyterLite site, in the folder `live` (requires npm)
+    python docs/build.py --lessons 01,05 only the lessons whose names start with these prefixes; "" for none
 """
 
 from __future__ import annotations
 
 import argparse
+import base64
 import os
 import re
 import shutil
@@ -24,7 +25,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent
 sys.path.insert(0, str(ROOT))
 
-from docs import front, lessons, publisher  # noqa: E402
+from docs import examples, front, lessons, publisher  # noqa: E402
 
 EXTERNAL_PAGES = {
     "CONTRIBUTING.md": "contributing.md",
@@ -43,7 +44,7 @@ def gather(source: Path, chosen: list[str], live: bool) -> None:
     pages |= {ROOT / old: Path(new) for old, new in EXTERNAL_PAGES.items()}
     for path, name in pages.items():
         (source / name).parent.mkdir(exist_ok=True)
-        (source / name).write_text(_rewrite_links(path, pages), encoding="utf-8")
+        (source / name).write_text(_add_figures(_rewrite_links(path, pages), source / name), encoding="utf-8")
     for lang, name in front.FRONT.items():
         page = source / name
         page.write_text(front.fill(page.read_text(encoding="utf-8"), lang, live), encoding="utf-8")
@@ -60,8 +61,23 @@ def _rewrite_links(page: Path, pages: dict[Path, Path]) -> str:
     return re.sub(r"\]\(([^)#\s]+\.md)", rewrite, page.read_text(encoding="utf-8"))
 
 
+def _add_figures(text: str, page: Path) -> str:
+    """Run the examples of a page that has figure markers, and insert each figure below its code."""
+    blocks = examples.find_blocks(text)
+    if not any("figure" in block.markers for block in blocks):
+        return text
+    lines = text.splitlines(keepends=True)
+    for block, output in reversed(examples.run_blocks(blocks)):
+        if "figure" in block.markers:
+            (figure,) = output.figures
+            image = page.with_name(f"{page.stem}-{block.start}.png")
+            image.write_bytes(base64.b64decode(figure))
+            lines.insert(block.end, f"\n![{block.markers['figure']}]({image.name})\n")
+    return "".join(lines)
+
+
 def build(target: Path, chosen: list[str], live: bool) -> int:
-    """Build the site in `target`; returns the exit status of Sphinx. `live`: its lessons can also be played."""
+    """Build the site in `target`; returns the exit status of Sphinx. With `live`, lessons link to JupyterLite."""
     with tempfile.TemporaryDirectory() as folder:
         source = Path(folder) / "source"
         source.mkdir()
@@ -74,18 +90,18 @@ def build(target: Path, chosen: list[str], live: bool) -> int:
 
 
 def build_live(target: Path, work: Path | None) -> subprocess.Popen[bytes]:
-    """Start building the lessons to play in the browser, in `target`."""
+    """Start building the JupyterLite site in `target`."""
     command = [sys.executable, str(ROOT / "binder" / "lite" / "build.py"), str(target)]
     return subprocess.Popen([*command, *(["--work", str(work)] if work else [])])
 
 
 def main(argv: list[str] | None = None) -> int:
     """Build the site from the command line."""
-    parser = argparse.ArgumentParser(description="Make the site.")
-    parser.add_argument("target", nargs="?", type=Path, default=ROOT / "site", help="where to (default: site)")
-    parser.add_argument("--lessons", help="the lessons to run: how their names begin, comma-separated")
-    parser.add_argument("--live", action="store_true", help="also the lessons to play in the browser")
-    parser.add_argument("--work", type=Path, help="a folder to keep what --live fetches in")
+    parser = argparse.ArgumentParser(description="Build the documentation site.")
+    parser.add_argument("target", nargs="?", type=Path, default=ROOT / "site", help="output folder (default: site)")
+    parser.add_argument("--lessons", help="comma-separated name prefixes of the lessons to include (default: all)")
+    parser.add_argument("--live", action="store_true", help="also build the JupyterLite site")
+    parser.add_argument("--work", type=Path, help="cache folder for the downloads of --live")
     options = parser.parse_args(argv)
     wanted = None if options.lessons is None else tuple(filter(None, options.lessons.split(",")))
     chosen = [name for name in lessons.names() if wanted is None or name.startswith(wanted or ("none",))]

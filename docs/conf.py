@@ -21,7 +21,7 @@ html_js_files = ["site.js"]
 html_baseurl = address()
 html_favicon = "_static/hasim.svg"
 
-myst_heading_anchors = 3
+myst_heading_anchors = 4
 myst_enable_extensions = ["colon_fence"]
 
 default_role = "literal"  # in docstrings, `name` is code

@@ -10,23 +10,88 @@ import tomllib
 import xml.etree.ElementTree as ET
 from importlib import import_module
 from pathlib import Path
+from urllib.parse import unquote, urlsplit
 
 import pytest
+from markdown_it import MarkdownIt
 
 from docs import lessons
-from docs.generators import modelled
+from docs.examples import find_blocks
+from docs.generators import coverage
+from docs.update import PAGES, SECTION, TABLES, update_tables
 from hasim.course.notebooks import resolve_lesson_language
 from hasim.i18n import LANGUAGES
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
-from tests.support.doc_pages import PAGES
 
-LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)")
+DOCS = ROOT / "docs"
+MAX_PAGES = 32
+PUBLIC_MODULES = (
+    "session",
+    "lab",
+    "course",
+    "importers",
+    "analysis",
+    "explain",
+    "pacemaker.agents",
+    "pacemaker.scheduler",
+)
 
 
-def test_what_is_modelled_is_up_to_date() -> None:
-    """Regenerate with ``python -m docs.generators.modelled``."""
-    assert modelled.PAGE.read_text(encoding="utf-8") == modelled.render_page()
+@pytest.mark.parametrize(
+    "page", [page for page in PAGES if SECTION.search(page.read_text("utf-8"))], ids=lambda page: page.stem
+)
+def test_generated_tables_are_up_to_date(page: Path) -> None:
+    """Regenerate them with ``python -m docs.update``."""
+    text = page.read_text(encoding="utf-8")
+    assert text == update_tables(text)
+
+
+def test_every_generated_table_is_on_a_page() -> None:
+    assert {match[2] for page in PAGES for match in SECTION.finditer(page.read_text(encoding="utf-8"))} == set(TABLES)
+
+
+def test_pages_are_in_the_four_sections_and_in_the_menu() -> None:
+    names = [page.relative_to(DOCS).with_suffix("").as_posix() for page in DOCS.rglob("*.md")]
+    assert len(names) <= MAX_PAGES
+    assert {name.partition("/")[0] for name in names} == {
+        "index",
+        "index-ja",
+        "tutorials",
+        "how-to",
+        "reference",
+        "explanation",
+    }
+    menu = (DOCS / "index.md").read_text(encoding="utf-8")
+    assert [name for name in names if not re.search(rf"(?m)(^|<){name}>?$", menu)] == ["index"]
+
+
+def list_public_names() -> list[str]:
+    """Return the qualified names that the public packages export."""
+    return [f"hasim.{module}.{name}" for module in PUBLIC_MODULES for name in import_module(f"hasim.{module}").__all__]
+
+
+def test_api_page_documents_every_public_name() -> None:
+    page = (DOCS / "reference" / "api.md").read_text(encoding="utf-8")
+    listed = set(re.findall(r"(?m)^\.\. auto\w+:: (\S+)$", page))
+    assert [name for name in list_public_names() if not {name, name.rpartition(".")[0]} & listed] == []
+
+
+def test_gallery_shows_every_plot() -> None:
+    from hasim.plotting.accessor import PlotAccessor
+
+    page = (DOCS / "reference" / "gallery.md").read_text(encoding="utf-8")
+    figures = "".join(block.code for block in find_blocks(page) if "figure" in block.markers)
+    calls = ["plot(", *(f"plot.{name}(" for name in vars(PlotAccessor) if not name.startswith("_"))]
+    assert [call for call in calls if call not in figures] == []
+
+
+def test_glossary_is_sorted_and_bilingual() -> None:
+    page = (DOCS / "reference" / "glossary.md").read_text(encoding="utf-8")
+    entries = re.findall(r"(?m)^## (.+) / (.+)\n\n(.+\.)\n\n(.+。)$", page)
+    assert len(entries) == page.count("\n## ") >= 60
+    terms = [entry[0].lower() for entry in entries]
+    assert terms == sorted(set(terms))
 
 
 @pytest.mark.conformance
@@ -36,31 +101,49 @@ def test_the_page_tells_of_the_whole_suite() -> None:
         pytest.skip("the regression suite is absent")
     if "HASIM_CTS" in os.environ:
         pytest.skip("not applicable: HASIM_CTS selects another regression suite")
-    assert at_hand | NEWER_CASES == modelled.cases()
+    assert at_hand | NEWER_CASES == coverage.cases()
 
 
-def test_the_readme_tells_of_as_many_cases() -> None:
+def test_accuracy_page_quotes_the_suite_results() -> None:
     right = min(len(names) for names in conformance.load_baseline().values())
-    assert f"| {right} of {len(modelled.cases())} cases |" in (ROOT / "README.md").read_text(encoding="utf-8")
+    assert f"| {right} of {len(coverage.cases())} cases |" in (DOCS / "explanation" / "accuracy.md").read_text(
+        encoding="utf-8"
+    )
 
 
-def anchors(page: Path) -> set[str]:
-    """Return the headings of a page as links name them."""
-    headings = re.findall(r"(?m)^#+ (.*)$", page.read_text(encoding="utf-8"))
+def list_anchors(page: Path) -> set[str]:
+    """Return the anchors that GitHub and MyST derive from the headings of a page."""
+    tokens = MarkdownIt().parse(page.read_text(encoding="utf-8"))
+    headings = [tokens[index + 1].content for index, token in enumerate(tokens) if token.type == "heading_open"]
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
 def test_every_relative_link_leads_somewhere(page: Path) -> None:
-    text = re.sub(r"(?ms)^```.*?^```|`[^`\n]*`", "", page.read_text(encoding="utf-8"))
+    tokens = [child for token in MarkdownIt().parse(page.read_text(encoding="utf-8")) for child in token.children or ()]
     dead = []
-    for link in LINK.findall(text):
+    for link in {unquote(str(token.attrs[key])) for token in tokens for key in ("href", "src") if key in token.attrs}:
         path, _, anchor = link.partition("#")
         target = (page.parent / path).resolve() if path else page
-        made = path.startswith("lessons/")  # while the site is built
-        if ":" not in path and not made and not (target.exists() and (not anchor or anchor in anchors(target))):
+        if ":" in path or target.is_relative_to(DOCS / "lessons"):  # the build writes the lesson pages
+            continue
+        if not target.exists() or (anchor and anchor not in list_anchors(target)):
             dead.append(link)
     assert dead == []
+
+
+def find_broken_links(site: Path) -> list[str]:
+    """Return the links of a built site whose file or anchor is missing. Lessons that were not built are ignored."""
+    pages = {page.resolve(): page.read_text(encoding="utf-8") for page in site.rglob("*.html")}
+    ids = {page: {"", *re.findall(r' id="([^"]+)"', text)} for page, text in pages.items()}
+    broken = []
+    for page, text in pages.items():
+        for link in map(urlsplit, set(re.findall(r'<(?:a|img)\b[^>]* (?:href|src)="([^"]+)"', text))):
+            target = (page.parent / unquote(link.path)).resolve() if link.path else page
+            is_lesson = (ROOT / "notebooks" / target.parent.name / f"{target.stem}.ipynb").exists()
+            if not (link.scheme or (unquote(link.fragment) in ids.get(target, {""}) if target.exists() else is_lesson)):
+                broken.append(f"{page.name}: {link.geturl()}")
+    return broken
 
 
 def test_the_lessons_are_on_the_site_in_every_language() -> None:
@@ -83,6 +166,15 @@ def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> Non
     )
     for page in site.rglob("*.html"):
         assert loaded.findall(page.read_text(encoding="utf-8")) == [], page.name
+    assert find_broken_links(site) == []
+    gallery = (site / "reference" / "gallery.html").read_text(encoding="utf-8")
+    assert gallery.count('src="../_images/gallery-') == (DOCS / "reference" / "gallery.md").read_text("utf-8").count(
+        "<!-- figure"
+    )
+    api = (site / "reference" / "api.html").read_text(encoding="utf-8")
+    assert [
+        name for name in list_public_names() if not re.search(rf'id="hasim[\w.]*\.{name.rpartition(".")[2]}"', api)
+    ] == []
     for lang in lessons.LANGUAGES:
         text = (site / "lessons" / lang / "06-together.html").read_text(encoding="utf-8")
         shown = re.findall(r'<figure class="hasim-result".*?</figure>', text)

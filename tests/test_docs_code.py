@@ -1,7 +1,4 @@
-"""The Python examples in the documentation run, and `hasim` accepts the documented commands.
-
-`tests/test_faq.py` and `tests/pacemaker/agents` run the code of the pages that are left out here.
-"""
+"""Every code block in the documentation is run, or states why it is not. CONTRIBUTING.md describes the markers."""
 
 from __future__ import annotations
 
@@ -9,55 +6,78 @@ import re
 import shlex
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
+from nbclient.exceptions import CellExecutionError
 
-from hasim import Session
+from docs.examples import CodeBlock, find_blocks, find_mismatches, run_blocks, update_outputs
+from docs.update import PAGES
 from hasim.cli import COMMANDS, main
-from tests.support.doc_pages import PAGES
 
-ELSEWHERE = {"troubleshoot.md", "troubleshoot-ja.md", "extend.md"}
 USAGE = 64
-READ = [page for page in PAGES if page.name not in ELSEWHERE]
+BLOCKS = {page: find_blocks(page.read_text(encoding="utf-8")) for page in PAGES}
 
 
-def blocks(page: Path) -> Iterator[str]:
-    """Yield the code of a page, between fences or indented by four columns, in order."""
-    text = page.read_text(encoding="utf-8")
-    for fenced, indented in re.findall(r"(?ms)^```\w*\n(.*?)^```|^\n((?:^    [^\n]*\n|^\n(?=    ))+)", text):
-        yield fenced or re.sub(r"(?m)^    ", "", indented)
+def find_untested(blocks: list[CodeBlock]) -> list[int]:
+    """Return the line numbers of the blocks that are neither run, compared with output, nor exempt."""
+    return [block.start + 1 for block in blocks if not (block.to_cell() or block.is_quoted or block.is_exempt)]
 
 
-def is_python(block: str) -> bool:
-    """Return whether a block is a hasim Python example."""
-    return bool(re.search(r"(?m)^(from hasim|import hasim|session\.)", block))
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+def test_every_block_is_tested_or_exempt(page: Path) -> None:
+    assert find_untested(BLOCKS[page]) == []
 
 
-WITH_PYTHON = [page for page in READ if any(map(is_python, blocks(page)))]
+@pytest.mark.parametrize(
+    "page", [page for page in PAGES if any(map(CodeBlock.to_cell, BLOCKS[page]))], ids=lambda page: page.stem
+)
+def test_examples_run_and_print_the_quoted_output(page: Path) -> None:
+    """Refresh the quoted output with ``python -m docs.update PAGE``."""
+    assert find_mismatches(run_blocks(BLOCKS[page])) == []
 
 
-@pytest.mark.parametrize("page", WITH_PYTHON, ids=lambda page: page.stem)
-def test_the_python_of_a_page_runs(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The blocks run in order, with a `cib.xml` and a session as in the lessons."""
-    monkeypatch.chdir(tmp_path)
-    names: dict[str, Any] = {"Session": Session, "session": Session("tutorial")}
-    Path("cib.xml").write_text(names["session"].run("node1", "cibadmin -Q").stdout, encoding="utf-8")
-    for block in filter(is_python, blocks(page)):
-        exec(compile(block, str(page), "exec"), names)
+@pytest.mark.parametrize(
+    "text",
+    [
+        "    indented\n",
+        "```\nno language\n```\n",
+        "<!-- not run -->\n```text\nno reason\n```\n",
+        "<!-- tested by: tests/missing.py -->\n```text\nno such test\n```\n",
+        "<!-- not run: a reason -->\n\nA paragraph.\n\n```text\nmarker too far away\n```\n",
+    ],
+)
+def test_untested_block_is_detected(text: str) -> None:
+    assert find_untested(find_blocks(text))
+
+
+def test_failing_command_is_detected() -> None:
+    with pytest.raises(CellExecutionError, match="exit status 1"):
+        run_blocks(find_blocks("```bash\nfalse\ntrue\n```\n"))
+
+
+def test_stale_output_is_detected_and_updated() -> None:
+    text = "<!-- file: a.txt -->\n```text\nnew\n```\n```bash\ncat a.txt\n```\n<!-- output -->\n```text\nold\n```\n"
+    assert len(find_mismatches(run_blocks(find_blocks(text + "<!-- excerpt -->\n```text\nold\n```\n")))) == 2
+    assert update_outputs(text) == text.replace("old", "new")
 
 
 def typed(page: Path) -> Iterator[list[str]]:
-    """Return the arguments of each `hasim` subcommand on a page, except simulated programs and synopses."""
+    """Yield the arguments of the `hasim` subcommands that a page mentions without running them."""
     text = page.read_text(encoding="utf-8")
-    lines = [line for block in blocks(page) for line in block.splitlines() if line.startswith("hasim ")]
+    lines = [
+        line
+        for block in BLOCKS[page]
+        if block.is_exempt
+        for line in block.code.splitlines()
+        if line.startswith("hasim ")
+    ]
     for line in [*lines, *re.findall(r"`(hasim [^`\[]+)`", text)]:
         _, *words = shlex.split(line.partition(" > ")[0].replace("URL", "https://hub.example.org"), comments=True)
         if len(words) > 1 and words[0] in COMMANDS and words[0] != "lab":
             yield words
 
 
-@pytest.mark.parametrize("page", [page for page in READ if any(typed(page))], ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", [page for page in PAGES if any(typed(page))], ids=lambda page: page.stem)
 def test_the_commands_of_a_page_are_understood(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The commands may fail on missing files, but not with a usage error."""
     monkeypatch.chdir(tmp_path)

@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 
-from tests.support import DATA, require_shared
+from tests.support import DATA, ROOT, require_shared
 from tests.support.scheduler_oracle import run_simulated
 
 SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
@@ -80,9 +80,11 @@ def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
 
 
 def test_number_of_recorded_checks() -> None:
-    """The README quotes these numbers."""
+    """docs/explanation/accuracy.md quotes these numbers."""
     checks = sum(len(CHECKS & line.keys()) for path in SESSIONS for line in read_lines(path))
     assert (len(SESSIONS), checks) == (30, 185)
+    page = (ROOT / "docs" / "explanation" / "accuracy.md").read_text(encoding="utf-8")
+    assert f"{checks} of {checks} checks in {len(SESSIONS)} sessions" in page
 
 
 @pytest.mark.conformance

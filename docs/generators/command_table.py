@@ -12,39 +12,20 @@ from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
 from hasim.tools.tool_spec import ToolSpec
 from hasim.tools.tool_spec_registry import list_tools
-from scripts import ROOT as PROJECT
-
-PAGE = PROJECT / "docs" / "reference/commands.md"
-HEAD = """\
-# Commands
-
-What can be typed on a simulated node, or with `CIB_file=cib.xml hasim COMMAND` on a file. This page is generated from
-the definitions that also serve parsing, help and completion: `python -m docs.generators.command_table`. What is marked
-**no** exists in the real tool and is refused by name; what is marked *without effect* is taken and changes nothing
-([why](#options-of-the-programs)).
-"""
 
 
-def render_page() -> str:
-    """Return the whole page."""
-    import_module("hasim.tools.shell_runner")  # which knows of the programs of the system
-    return "\n".join(
-        [HEAD, *_overview(), *(line for spec in list_tools() for line in _tool(spec)), *_crm(), *_pcs(), *_others()]
-    )
-
-
-def _overview() -> Iterator[str]:
-    yield from ("## Tools", "", "| tool | options | of these refused | |", "|---|---:|---:|---|")
+def render_tools() -> Iterator[str]:
+    """Yield an overview of the low-level tools, and the options of each."""
+    import_module("hasim.tools.shell_runner")  # registers the programs
+    yield from ("| Tool | Purpose |", "|---|---|")
+    yield from (f"| [`{spec.name}`](#{spec.name}) | {spec.summary} |" for spec in list_tools())
     for spec in list_tools():
-        refused = sum(not option.modelled for option in spec.options)
-        yield f"| [`{spec.name}`](#{spec.name}) | {len(spec.options)} | {refused} | {spec.summary} |"
-    yield ""
+        yield from _tool(spec)
 
 
 def _tool(spec: ToolSpec) -> Iterator[str]:
-    yield from (f"### {spec.name}", "", spec.summary, "", "| option | supported | |", "|---|---|---|")
+    yield from ("", f"### {spec.name}", "", spec.summary, "", "| Option | Simulated | Description |", "|---|---|---|")
     yield from (_row(option) for option in spec.options)
-    yield ""
 
 
 def _row(option: Option) -> str:
@@ -55,13 +36,13 @@ def _row(option: Option) -> str:
 
 
 def _how(option: Option) -> str:
-    return "**no**" if not option.modelled else "without effect" if option.idle else "yes"
+    return "**no**" if not option.modelled else "no effect" if option.idle else "yes"
 
 
-def _crm() -> Iterator[str]:
-    yield from ("## crm", "", "| command | supported | |", "|---|---|---|")
+def render_crm() -> Iterator[str]:
+    """Yield the table of crm commands."""
+    yield from ("| Command | Simulated | Description |", "|---|---|---|")
     yield from _level(ROOT, "crm")
-    yield ""
 
 
 def _level(level: CommandLevel, path: str) -> Iterator[str]:
@@ -78,9 +59,9 @@ def _crm_row(command: CrmCommand, path: str) -> str:
     return f"| `{typed}`{others} | {'yes' if command.modelled else '**no**'} | {text} |"
 
 
-def _pcs() -> Iterator[str]:
-    note = "The commands of pcs 0.11. Dialects 1.1 and 3.0 have [other releases](tools.md#releases)."
-    yield from ("## pcs", "", note, "", "| command | supported | |", "|---|---|---|")
+def render_pcs() -> Iterator[str]:
+    """Yield the table of pcs commands."""
+    yield from ("| Command | Simulated | Description |", "|---|---|---|")
     for noun in NOUNS:
         for command in sorted(list_commands(noun), key=lambda command: command.path):
             words = " ".join(word for word in command.path if word != "*")
@@ -92,14 +73,10 @@ def _pcs() -> Iterator[str]:
             yield f"| `{' '.join(typed.split())}` | {'yes' if command.modelled else '**no**'} | {text} |"
     for noun in NOT_MODELLED:
         yield f"| `pcs {noun} ...` | **no** | |"
-    yield ""
 
 
-def _others() -> Iterator[str]:
+def render_programs() -> Iterator[str]:
+    """Yield the names of all other simulated programs."""
+    import_module("hasim.tools.shell_runner")  # registers the programs
     known = {spec.name for spec in list_tools()} | {"crm", "pcs"}
-    others = ", ".join(f"`{name}`" for name in list_programs() if name not in known)
-    yield from ("## Other programs", "", others, "")
-
-
-if __name__ == "__main__":
-    PAGE.write_text(render_page(), encoding="utf-8")
+    yield ", ".join(f"`{name}`" for name in list_programs() if name not in known)

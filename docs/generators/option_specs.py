@@ -1,7 +1,4 @@
-"""Classify the options of every program as effective, ignored or unsupported.
-
-``python -m docs.generators.option_specs`` writes the table of those without effect into docs/reference/commands.md.
-"""
+"""Classify the options of every program as effective, ignored or unsupported."""
 
 from __future__ import annotations
 
@@ -17,9 +14,8 @@ from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
 from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, list_commands
 from hasim.tools.tool_spec_registry import list_tools
-from scripts import ROOT
 
-__all__ = ["PAGE", "PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_page"]
+__all__ = ["PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_ignored_options"]
 
 
 @dataclass(frozen=True)
@@ -136,20 +132,14 @@ def find_unread_pcs_options() -> set[str]:
     return taken - read
 
 
-PAGE = ROOT / "docs" / "reference/commands.md"
-_BEGIN, _END = "<!-- options, generated: python -m docs.generators.option_specs -->", "<!-- end of options -->"
-
-
-def render_page() -> str:
-    """Return the page with the table of options brought up to date."""
-    before, _, rest = PAGE.read_text(encoding="utf-8").partition(_BEGIN)
-    _, _, after = rest.partition(_END)
-    rows = [
+def render_ignored_options() -> Iterator[str]:
+    """Yield the table of options that are accepted but have no effect."""
+    yield from ("| Program | Options |", "|---|---|")
+    yield from dict.fromkeys(
         f"| `{summary.program}` | {', '.join(f'`{_dashed(name)}`' for name in summary.idle)} |"
         for summary in _with_idle()
-    ]
-    rows += [f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(PCS_IDLE))} |"]
-    return "\n".join([before + _BEGIN, "", "| program | options |", "|---|---|", *rows, "", _END + after])
+    )
+    yield f"| `pcs` | {', '.join(f'`{name}`' for name in sorted(PCS_IDLE))} |"
 
 
 def _with_idle() -> list[OptionSummary]:
@@ -159,7 +149,3 @@ def _with_idle() -> list[OptionSummary]:
 def _dashed(name: str) -> str:
     bare = name.rstrip("=?")
     return f"-{bare}" if len(bare) == 1 else f"--{bare}"
-
-
-if __name__ == "__main__":
-    PAGE.write_text(render_page(), encoding="utf-8")

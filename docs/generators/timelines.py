@@ -1,16 +1,13 @@
-"""The visible events of recorded incidents on a real two-node cluster, with their times, beside the simulated ones.
+"""Compare the timing of incidents on a real two-node cluster with the simulation.
 
-The recorded times are facts of a cluster of Pacemaker 2.1.5 and Corosync 3.1.7 (token 1000 ms, monitors every 10 s) on
-a loaded machine. Run from the project's root to print the table of ``docs/explanation/accuracy.md``::
-
-    python -m docs.generators.timelines > docs/explanation/accuracy.md
+The incidents were recorded on a loaded machine with Pacemaker 2.1.5 and Corosync 3.1.7, a token timeout of 1000 ms,
+and a monitor interval of 10 s.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from textwrap import wrap
 from typing import Any
 
 from hasim.linux.world import EventRecord
@@ -33,18 +30,6 @@ CONF = "/etc/corosync/corosync.conf"
 KILL_HTTPD: Data = {"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}
 CUT: Data = {"fault": "cut", "between": ["node1", "node2"]}
 HEAL: Data = {"fault": "heal", "between": ["node1", "node2"]}
-
-
-INTRODUCTION = """\
-Seconds since the trigger. The real times were recorded on two nodes with Pacemaker 2.1.5 and Corosync 3.1.7 (token
-1000 ms, monitors every 10 s, a loaded machine); the simulated ones are computed. The last column is the range in which
-the simulated one must stay, counted from the trigger or from the event that it names. When a failure is found depends
-on how long ago the last monitor ran, so that up to 10 s there are chance. The real controllers found their machine
-loaded and ran one action at a time: probes (j1) and stops (k3, l1) that run side by side here came one after the
-other. Which node keeps the group in k3 is decided by the order of the nodes' entries in the status section, made when
-they first join and never changed: the DC's came last in most of the starts that were recorded, and does here.
-`python -m docs.generators.timelines > docs/explanation/accuracy.md` makes this page,
-`tests/pacemaker/recorded/test_timelines.py` holds it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,113 +83,113 @@ FAIL_FAST: Data = {
     "run": "echo PCMK_fail_fast=yes >> /etc/sysconfig/pacemaker; systemctl restart pacemaker",
 }
 FAILS = "monitor of httpd on node1 fails"
-LOST_2 = "node1 sees node2 lost"
-LOST_1 = "node2 sees node1 lost"
+LOST_2 = "node1 detects the loss of node2"
+LOST_1 = "node2 detects the loss of node1"
 LEAD_2 = "node2 is elected DC"
 
 TIMELINES = (
     IncidentTimeline(
         "13",
-        "the third kill of the web server on node1: failover",
+        "Third failure of the web server",
         [KILL_HTTPD, SETTLE, KILL_HTTPD, SETTLE],
         KILL_HTTPD,
         [
             TimelineEvent(FAILS, 5.06, 0, 10.2),
             TimelineEvent("fail count of httpd on node1: 3", 5.07, 0, 0.2, FAILS),
             TimelineEvent("stop of httpd on node1 begins", 5.11, 0, 0.3, FAILS),
-            TimelineEvent("stop of httpd on node1: ok", 8.27, 3.0, 3.7, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1: ok", 8.38, 0, 0.5, "stop of httpd on node1: ok"),
-            TimelineEvent("start of vip on node2: ok", 8.58, 0.1, 0.6, "stop of vip on node1: ok"),
-            TimelineEvent("start of httpd on node2: ok", 8.87, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("stop of httpd on node1 succeeds", 8.27, 3.0, 3.7, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1 succeeds", 8.38, 0, 0.5, "stop of httpd on node1 succeeds"),
+            TimelineEvent("start of vip on node2 succeeds", 8.58, 0.1, 0.6, "stop of vip on node1 succeeds"),
+            TimelineEvent("start of httpd on node2 succeeds", 8.87, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "a1",
-        "corosync is killed on node2, where the web group runs",
+        "Corosync crash on the active node",
         web_on_node2(),
         {"at": "node2", "run": "kill -9 $(pidof corosync)"},
         [
             TimelineEvent(LOST_2, 2.09, 1.9, 2.4),
             TimelineEvent("start of vip on node1 begins", 3.14, 0, 1.4, LOST_2),
-            TimelineEvent("start of vip on node1: ok", 3.30, 0.1, 0.6, "start of vip on node1 begins"),
-            TimelineEvent("start of httpd on node1: ok", 3.61, 0.2, 1.6, "start of vip on node1: ok"),
+            TimelineEvent("start of vip on node1 succeeds", 3.30, 0.1, 0.6, "start of vip on node1 begins"),
+            TimelineEvent("start of httpd on node1 succeeds", 3.61, 0.2, 1.6, "start of vip on node1 succeeds"),
         ],
     ),
     IncidentTimeline(
         "a3",
-        "the power of node1 goes, the DC and where the web group runs",
+        "Power loss on the active node, which is also the DC",
         [],
         {"fault": "power-off", "node": "node1"},
         [
             TimelineEvent(LOST_1, 2.15, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.16, 0, 0.3, LOST_1),
             TimelineEvent("start of vip on node2 begins", 3.34, 0, 1.4, LOST_1),
-            TimelineEvent("start of vip on node2: ok", 3.48, 0.1, 0.6, "start of vip on node2 begins"),
-            TimelineEvent("start of httpd on node2: ok", 4.67, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("start of vip on node2 succeeds", 3.48, 0.1, 0.6, "start of vip on node2 begins"),
+            TimelineEvent("start of httpd on node2 succeeds", 4.67, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "c1",
-        "node1 no longer reaches the gateway",
+        "Loss of connectivity to the gateway",
         [],
         {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
         [
             TimelineEvent("default_ping_set of node1: 0", 21.94, 15, 25),
             TimelineEvent("stop of httpd on node1 begins", 21.96, 0, 0.3, "default_ping_set of node1: 0"),
-            TimelineEvent("stop of httpd on node1: ok", 24.12, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1: ok", 24.25, 0, 0.5, "stop of httpd on node1: ok"),
-            TimelineEvent("start of vip on node2: ok", 24.48, 0.1, 0.6, "stop of vip on node1: ok"),
-            TimelineEvent("start of httpd on node2: ok", 24.96, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("stop of httpd on node1 succeeds", 24.12, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1 succeeds", 24.25, 0, 0.5, "stop of httpd on node1 succeeds"),
+            TimelineEvent("start of vip on node2 succeeds", 24.48, 0.1, 0.6, "stop of vip on node1 succeeds"),
+            TimelineEvent("start of httpd on node2 succeeds", 24.96, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "f1",
-        "a broken configuration file, and then a kill of the web server on node1",
+        "Web server failure with an invalid configuration file",
         [{"at": "node1", "run": "echo BrokenDirective on >> /etc/httpd/conf/httpd.conf"}],
         KILL_HTTPD,
         [
             TimelineEvent(FAILS, 9.82, 0, 10.2),
             TimelineEvent("stop of httpd on node1 begins", 9.89, 0, 0.3, FAILS),
-            TimelineEvent("stop of httpd on node1: ok", 13.43, 3.0, 3.7, "stop of httpd on node1 begins"),
-            TimelineEvent("start of httpd on node1 begins", 13.43, 0, 0.2, "stop of httpd on node1: ok"),
+            TimelineEvent("stop of httpd on node1 succeeds", 13.43, 3.0, 3.7, "stop of httpd on node1 begins"),
+            TimelineEvent("start of httpd on node1 begins", 13.43, 0, 0.2, "stop of httpd on node1 succeeds"),
             TimelineEvent("start of httpd on node1 fails", 33.48, 20, 20.2, "start of httpd on node1 begins"),
             TimelineEvent("fail count of httpd on node1: INFINITY", 33.51, 0, 0.2, "start of httpd on node1 fails"),
-            TimelineEvent("stop of vip on node1: ok", 33.96, 0, 1.0, "start of httpd on node1 fails"),
-            TimelineEvent("start of vip on node2: ok", 34.49, 0.1, 0.8, "stop of vip on node1: ok"),
-            TimelineEvent("start of httpd on node2: ok", 35.15, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("stop of vip on node1 succeeds", 33.96, 0, 1.0, "start of httpd on node1 fails"),
+            TimelineEvent("start of vip on node2 succeeds", 34.49, 0.1, 0.8, "stop of vip on node1 succeeds"),
+            TimelineEvent("start of httpd on node2 succeeds", 35.15, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "j1",
-        "the controller of node1 is killed, the DC and where the web group runs",
+        "Controller crash on the active node, which is also the DC",
         [],
         {"at": "node1", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
             TimelineEvent(LEAD_2, 0.01, 0, 0.3),
             TimelineEvent("node1 joins", 1.19, 0.9, 3, LEAD_2),
             TimelineEvent("stop of httpd on node1 begins", 1.60, 0.2, 2.6, "node1 joins"),
-            TimelineEvent("stop of httpd on node1: ok", 3.72, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1: ok", 3.90, 0, 0.5, "stop of httpd on node1: ok"),
-            TimelineEvent("start of vip on node2: ok", 4.19, 0.1, 0.6, "stop of vip on node1: ok"),
-            TimelineEvent("start of httpd on node2: ok", 4.45, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("stop of httpd on node1 succeeds", 3.72, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1 succeeds", 3.90, 0, 0.5, "stop of httpd on node1 succeeds"),
+            TimelineEvent("start of vip on node2 succeeds", 4.19, 0.1, 0.6, "stop of vip on node1 succeeds"),
+            TimelineEvent("start of httpd on node2 succeeds", 4.45, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "j8",
-        "the controller of node2 is killed where PCMK_fail_fast=yes and the web group runs",
+        "Controller crash on the active node with `PCMK_fail_fast=yes`",
         [FAIL_FAST, SETTLE, *web_on_node2()],
         {"at": "node2", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
             TimelineEvent("node2 resets itself", 0.03, 0, 0.3),
             TimelineEvent("start of vip on node1 begins", 0.09, 0, 1.4),
-            TimelineEvent("start of vip on node1: ok", 0.25, 0.1, 0.6, "start of vip on node1 begins"),
+            TimelineEvent("start of vip on node1 succeeds", 0.25, 0.1, 0.6, "start of vip on node1 begins"),
             TimelineEvent(LOST_2, 2.24, 1.9, 2.5),
-            TimelineEvent("start of httpd on node1: ok", 2.61, 0.2, 1.6, LOST_2),
+            TimelineEvent("start of httpd on node1 succeeds", 2.61, 0.2, 1.6, LOST_2),
         ],
     ),
     IncidentTimeline(
         "k1",
-        "the nodes are cut apart: two_node, no-quorum-policy=ignore, no fencing",
+        "Network partition with `no-quorum-policy=ignore` and no fencing",
         [],
         CUT,
         [
@@ -212,13 +197,13 @@ TIMELINES = (
             TimelineEvent(LOST_1, 2.10, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.10, 0, 0.3, LOST_1),
             TimelineEvent("start of vip on node2 begins", 2.21, 0, 1.4, LOST_1),
-            TimelineEvent("start of vip on node2: ok", 2.41, 0.1, 0.6, "start of vip on node2 begins"),
-            TimelineEvent("start of httpd on node2: ok", 3.65, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("start of vip on node2 succeeds", 2.41, 0.1, 0.6, "start of vip on node2 begins"),
+            TimelineEvent("start of httpd on node2 succeeds", 3.65, 0.2, 1.6, "start of vip on node2 succeeds"),
         ],
     ),
     IncidentTimeline(
         "k3",
-        "and joined again, after a change on either side, two of them on node2",
+        "End of a network partition after configuration changes on both sides",
         [
             CUT,
             SETTLE,
@@ -228,19 +213,19 @@ TIMELINES = (
         ],
         HEAL,
         [
-            TimelineEvent("node1 sees node2 join", 0.10, 0, 0.6),
-            TimelineEvent("stop of httpd on node1 begins", 0.38, 0.1, 1.5, "node1 sees node2 join"),
-            TimelineEvent("stop of httpd on node1: ok", 2.52, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of httpd on node2: ok", 4.72, 0, 2.5, "stop of httpd on node1: ok"),
-            TimelineEvent("stop of vip on node1: ok", 4.86, 0, 0.5, "stop of httpd on node2: ok"),
-            TimelineEvent("stop of vip on node2: ok", 5.06, 0, 0.5, "stop of vip on node1: ok"),
-            TimelineEvent("start of vip: ok", 5.24, 0.1, 0.6, "stop of vip on node2: ok"),
-            TimelineEvent("start of httpd: ok", 6.63, 0.2, 1.6, "start of vip: ok"),
+            TimelineEvent("node1 detects that node2 has joined", 0.10, 0, 0.6),
+            TimelineEvent("stop of httpd on node1 begins", 0.38, 0.1, 1.5, "node1 detects that node2 has joined"),
+            TimelineEvent("stop of httpd on node1 succeeds", 2.52, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of httpd on node2 succeeds", 4.72, 0, 2.5, "stop of httpd on node1 succeeds"),
+            TimelineEvent("stop of vip on node1 succeeds", 4.86, 0, 0.5, "stop of httpd on node2 succeeds"),
+            TimelineEvent("stop of vip on node2 succeeds", 5.06, 0, 0.5, "stop of vip on node1 succeeds"),
+            TimelineEvent("start of vip succeeds", 5.24, 0.1, 0.6, "stop of vip on node2 succeeds"),
+            TimelineEvent("start of httpd succeeds", 6.63, 0.2, 1.6, "start of vip succeeds"),
         ],
     ),
     IncidentTimeline(
         "l1",
-        "the nodes are cut apart: two_node: 0, no-quorum-policy=stop",
+        "Network partition with `two_node: 0` and `no-quorum-policy=stop`",
         without_two_node(),
         CUT,
         [
@@ -248,10 +233,10 @@ TIMELINES = (
             TimelineEvent(LOST_1, 2.05, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.05, 0, 0.3, LOST_1),
             TimelineEvent("stop of httpd on node1 begins", 2.09, 0, 1.4, LOST_2),
-            TimelineEvent("stop of ping on node2: ok", 2.17, 0, 1.6, LOST_1),
-            TimelineEvent("stop of httpd on node1: ok", 4.19, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1: ok", 4.25, 0, 0.5, "stop of httpd on node1: ok"),
-            TimelineEvent("stop of ping on node1: ok", 4.29, 0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of ping on node2 succeeds", 2.17, 0, 1.6, LOST_1),
+            TimelineEvent("stop of httpd on node1 succeeds", 4.19, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1 succeeds", 4.25, 0, 0.5, "stop of httpd on node1 succeeds"),
+            TimelineEvent("stop of ping on node1 succeeds", 4.29, 0, 2.5, "stop of httpd on node1 begins"),
         ],
         strict=False,
     ),
@@ -271,14 +256,14 @@ def format_label(record: EventRecord) -> list[str]:
         case OperationStartRecord():
             return [f"{record.operation} of {record.resource} on {node} begins"]
         case OperationRecord() if record.interval == 0:
-            end = " fails" if record.failed else ": ok"
+            end = " fails" if record.failed else " succeeds"
             did = f"{record.operation} of {record.resource}"
             return [f"{did} on {node}{end}", f"{did}{end}"]
         case AttributeRecord():
             return [f"{record.name} of {node}: {record.value}"]
         case MembershipRecord():
-            lost = [f"{node} sees {peer} lost" for peer in record.left]
-            return lost + [f"{node} sees {peer} join" for peer in record.joined]
+            lost = [f"{node} detects the loss of {peer}" for peer in record.left]
+            return lost + [f"{node} detects that {peer} has joined" for peer in record.joined]
         case DcElectionRecord():
             return [f"{record.dc} is elected DC"]
         case JoinRecord():
@@ -302,23 +287,19 @@ def simulate(course: IncidentTimeline) -> dict[str, float]:
     return times
 
 
-def render_lines() -> Iterator[str]:
-    """Yield the Markdown of ``docs/explanation/accuracy.md``."""
-    yield "# Real and simulated courses of events"
-    yield ""
-    yield from wrap(INTRODUCTION, 118)
+def render_timelines() -> Iterator[str]:
+    """Yield one section for each incident, with the recorded and the simulated time of its events."""
     for course in TIMELINES:
         times = simulate(course)
+        numbers = {event.what: number for number, event in enumerate(course.sights, 1)}
+        yield from (
+            f"### {course.title}",
+            "",
+            "| # | Event | Real | Simulated | Accepted range |",
+            "|---:|---|---:|---:|---|",
+        )
+        for event in course.sights:
+            accepted = f"{event.least:g} to {event.most:g}" + (f" after #{numbers[event.since]}" if event.since else "")
+            simulated = f"{times[event.what]:.2f}" if event.what in times else "never"
+            yield f"| {numbers[event.what]} | {event.what} | {event.recorded:.2f} | {simulated} | {accepted} |"
         yield ""
-        yield f"## {course.step}: {course.title}"
-        yield ""
-        yield "| event | real | simulated | range |"
-        yield "|---|---:|---:|---|"
-        for sight in course.sights:
-            after = f" after “{sight.since}”" if sight.since else ""
-            simulated = f"{times[sight.what]:.2f}" if sight.what in times else "never"
-            yield f"| {sight.what} | {sight.recorded:.2f} | {simulated} | {sight.least:g} to {sight.most:g}{after} |"
-
-
-if __name__ == "__main__":
-    print("\n".join(render_lines()))

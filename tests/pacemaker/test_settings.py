@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators import settings as settings_page
 from hasim import Session
 from hasim.analysis import OutageSearch
 from hasim.importers import parse_config
@@ -189,8 +188,3 @@ def test_lessons_use_no_setting_that_causes_a_warning() -> None:
     assert any(path.suffix == ".md" for path in paths)
     for path in paths:
         assert not re.findall(rf"(?<![\w-])(?:{names})[= ]", path.read_text(encoding="utf-8")), path
-
-
-def test_page_is_up_to_date() -> None:
-    """Regenerate with ``python -m docs.generators.settings``."""
-    assert settings_page.PAGE.read_text(encoding="utf-8") == settings_page.render_page()

@@ -1,4 +1,4 @@
-"""The command table matches the command definitions."""
+"""The definition of each tool lists every option of the real tool."""
 
 from __future__ import annotations
 
@@ -7,15 +7,9 @@ import subprocess
 
 import pytest
 
-from docs.generators.command_table import PAGE, render_page
 from hasim.tools.tool_spec import ParserStyle
 from hasim.tools.tool_spec_registry import list_tools
 from tests.support import require_program
-
-
-def test_the_page_is_up_to_date() -> None:
-    """Regenerate with ``python -m docs.generators.command_table``."""
-    assert PAGE.read_text(encoding="utf-8") == render_page()
 
 
 @pytest.mark.differential

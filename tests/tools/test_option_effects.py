@@ -9,12 +9,10 @@ from pathlib import Path
 import pytest
 
 from docs.generators.option_specs import (
-    PAGE,
     PCS_IDLE,
     OptionSummary,
     find_unread_pcs_options,
     list_option_summaries,
-    render_page,
 )
 from hasim.linux.os_profile import PROFILES
 from hasim.linux.tty import FollowRequest, Tty
@@ -182,11 +180,6 @@ def test_an_option_has_an_effect(spec: OptionSummary, option: str) -> None:
 
 def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
     assert find_unread_pcs_options() <= set(PCS_IDLE)
-
-
-def test_no_effect_page_is_up_to_date() -> None:
-    """Regenerate with ``python -m docs.generators.option_specs``."""
-    assert render_page() == PAGE.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(

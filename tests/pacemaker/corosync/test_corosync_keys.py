@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators.corosync_page import PAGE, render_page
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfError, parse, read_conf
 from hasim.pacemaker.corosync.conf_keys import KEYS, KeySupport, find_unsupported_settings
@@ -44,10 +43,6 @@ def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
     fields = {name: getattr(with_key, name) for name in with_key.__slots__ if name != "tree"}
     without = read_conf(plain, Dialect.V1_1)
     assert fields == {name: getattr(without, name) for name in fields}
-
-
-def test_the_page_lists_every_key() -> None:
-    assert PAGE.read_text(encoding="utf-8") == render_page()
 
 
 def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:

@@ -11,7 +11,7 @@ import pytest
 from docs.generators import timelines
 from docs.generators.timelines import TIMELINES, IncidentTimeline
 from hasim.pacemaker import World
-from tests.support import DATA, ROOT
+from tests.support import DATA
 from tests.support.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
 
 LINE = re.compile(
@@ -112,10 +112,3 @@ def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> N
     for sight in course.sights:
         begun = recorded[sight.since] if sight.since else 0
         assert sight.least - 0.01 <= sight.recorded - begun <= sight.most + 0.01, sight.what
-
-
-def test_the_table_of_the_documentation_is_what_is_simulated() -> None:
-    """Made anew by ``python -m docs.generators.timelines > docs/explanation/accuracy.md``."""
-    assert "\n".join(timelines.render_lines()) + "\n" == (ROOT / "docs" / "explanation/accuracy.md").read_text(
-        encoding="utf-8"
-    )

@@ -1,0 +1,137 @@
+"""Generate the tables that describe what is simulated, from the code and the conformance results."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections import Counter
+from collections.abc import Iterator
+from importlib import import_module
+from inspect import getdoc
+from pathlib import Path
+
+from babel.messages.pofile import read_po
+
+import hasim
+from hasim.i18n import get_template, has_message
+from hasim.i18n.catalog import PO_FILES
+from hasim.pacemaker.agents import list_agents
+from hasim.pacemaker.fencing.agents import FENCE_AGENTS
+from hasim.tools.crm.command_tree import CommandLevel
+from hasim.tools.crm.root_level import ROOT as CRM
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
+from hasim.tools.tool_spec_registry import list_tools
+from tests.pacemaker.agents.real_agents import CASES
+from tests.support.conformance import load_baseline
+
+PACKAGE = Path(hasim.__file__).parent
+COMPARISONS = {
+    "transition": "The transition summary",
+    "actions": "Each action",
+    "status": "The cluster status after the transition",
+    "summary": "The complete output of `crm_simulate -S`",
+    "scores": "Every score",
+    "graph": "The transition graph, including the dependencies of each action",
+}
+
+
+def render_suite() -> Iterator[str]:
+    """Yield the results of the scheduler regression suite."""
+    passed = load_baseline()
+    yield from ("| Compared output | Matching cases | Total cases |", "|---|---:|---:|")
+    for name, description in COMPARISONS.items():
+        yield f"| {description} | {len(passed[name])} | {len(cases())} |"
+
+
+def cases() -> set[str]:
+    """Return the suite cases that pass at least one check."""
+    return {name for names in load_baseline().values() for name in names}
+
+
+def render_unsupported() -> Iterator[str]:
+    """Yield the features that the code reports as not simulated."""
+    features = {*_collect_unsupported("pacemaker"), *_collect_unsupported("tools", "linux", elements=True)}
+    yield from ("<!-- tested by: tests/test_docs.py -->", "```text")
+    yield from (feature for feature in sorted(features) if re.search(r"\w{3}", feature))
+    yield "```"
+
+
+def _collect_unsupported(*packages: str, elements: bool = False) -> Iterator[str]:
+    """Collect the arguments of `Unsupported` in the given packages, with the element concerned if there is one."""
+    for path in (path for package in packages for path in sorted((PACKAGE / package).rglob("*.py"))):
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Unsupported":
+                yield _feature(node.args[0]) + "".join(map(_element, node.args[1:2] if elements else []))
+
+
+def _feature(argument: ast.expr) -> str:
+    """Return the text of a string expression, with … for interpolated and non-literal parts."""
+    parts = argument.values if isinstance(argument, ast.JoinedStr) else [argument]
+    return "".join(str(part.value) if isinstance(part, ast.Constant) else "…" for part in parts)
+
+
+def _element(argument: ast.expr) -> str:
+    """Return the element to which a refusal is limited, if any."""
+    return " of a bundle" if isinstance(argument, ast.Constant) and argument.value == "bundle" else ""
+
+
+def render_agents() -> Iterator[str]:
+    """Yield the table of resource agents, and the names of the fence agents."""
+    yield from ("| Agent | Model | Compared with the real agent |", "|---|---|---|")
+    import_module("hasim.pacemaker.agents.import_all")
+    descriptions: dict[str, list[str]] = {}
+    compared = Counter(f"ocf:heartbeat:{case.agent}" for case in CASES)
+    agents = {name: agent for name, agent in list_agents().items() if type(agent).__module__.startswith("hasim.")}
+    for name, agent in sorted(agents.items()):
+        if ":" in name and not name.startswith("stonith:"):
+            descriptions.setdefault(_get_summary(type(agent)), []).append(name)
+    for text, names in descriptions.items():
+        count = sum(compared[name] for name in names)
+        yield f"| {', '.join(f'`{name}`' for name in names)} | {text} | {f'{count} actions' if count else ''} |"
+    yield from (
+        "",
+        f"These fence agents control simulated hardware: {', '.join(f'`{name}`' for name in FENCE_AGENTS)}.",
+    )
+
+
+def _get_summary(kind: type) -> str:
+    """Return the first line of the class's docstring, without a leading agent name."""
+    summary = (getdoc(kind) or "").partition("\n")[0]
+    text = summary.partition(": ")[2] if summary.startswith("ocf:") else summary
+    if not text:
+        raise ValueError(f"The docstring of {kind.__name__} does not describe the agent")
+    return f"{text[:1].upper()}{text[1:]}"
+
+
+def render_import_notes() -> Iterator[str]:
+    """Yield the table of the notes that an import can report."""
+    yield from ("| Note | Consequence |", "|---|---|")
+    with PO_FILES["en"].open("rb") as file:
+        keys = [message.id[0] if message.pluralizable else message.id for message in read_po(file)]
+    for key in keys:
+        if re.fullmatch(r"own\..*\.done", key) and key != "own.column.done":
+            done, means = (get_template(key.removesuffix("done") + part, "en", count=2) for part in ("done", "means"))
+            for name in re.findall(r"\{(\w+)\}", done):
+                if has_message(f"own.count.{name}"):
+                    done = done.replace(f"{{{name}}}", get_template(f"own.count.{name}", "en", count=2))
+            yield re.sub(r"\{\w+\}", "…", f"| {done} | {means} |")
+
+
+def render_tool_counts() -> Iterator[str]:
+    """Yield the number of options or commands of each tool, and how many of them are not simulated."""
+    yield from ("| Tool | Recognized | Not simulated |", "|---|---:|---:|")
+    for spec in list_tools():
+        yield _counted(spec.name, [option.modelled for option in spec.options], "options")
+    yield _counted("crm", list(_modelled(CRM)), "commands")
+    pcs = [command.modelled for noun in NOUNS for command in list_commands(noun)]
+    yield _counted("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
+
+
+def _modelled(level: CommandLevel) -> Iterator[bool]:
+    yield from (command.modelled for command in level.commands.values())
+    for below in level.levels.values():
+        yield from _modelled(below)
+
+
+def _counted(name: str, modelled: list[bool], description: str) -> str:
+    return f"| [`{name}`](commands.md#{name}) | {len(modelled)} {description} | {modelled.count(False)} |"

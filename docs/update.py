@@ -1,0 +1,59 @@
+"""Regenerate the tables and the quoted output in the documentation: ``python -m docs.update [PAGE ...]``."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import runpy
+from collections.abc import Callable, Iterable
+from pathlib import Path
+
+from docs import examples
+from docs.generators import command_table, coverage, option_specs, settings, timelines
+from scripts import ROOT
+
+PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md")), ROOT / "benchmarks" / "README.md"]
+TABLES: dict[str, Callable[[], Iterable[str]]] = {
+    "tools": command_table.render_tools,
+    "crm": command_table.render_crm,
+    "pcs": command_table.render_pcs,
+    "programs": command_table.render_programs,
+    "ignored-options": option_specs.render_ignored_options,
+    "setting-statuses": settings.render_statuses,
+    "settings": settings.render_settings,
+    "corosync-keys": settings.render_corosync_keys,
+    "suite": coverage.render_suite,
+    "agents": coverage.render_agents,
+    "import-notes": coverage.render_import_notes,
+    "tool-counts": coverage.render_tool_counts,
+    "unsupported": coverage.render_unsupported,
+    "timelines": timelines.render_timelines,
+}
+"""The functions that yield the lines of each generated section."""
+SECTION = re.compile(r"(?ms)^(<!-- generated: ([\w-]+) -->\n).*?^(<!-- end generated -->)")
+SCRIPTS = ("questions", "misconceptions")
+"""The modules of `docs.generators` that write their pages themselves."""
+
+
+def update_tables(text: str) -> str:
+    """Return a page with its generated sections up to date."""
+    return SECTION.sub(lambda match: "\n".join([match[1], *TABLES[match[2]](), "", match[3]]), text)
+
+
+def main(argv: list[str] | None = None) -> None:
+    """Update the pages that are named on the command line, or else all pages."""
+    parser = argparse.ArgumentParser(description="Regenerate the tables and the quoted output in the documentation.")
+    parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE", help="Markdown files (default: all)")
+    pages = parser.parse_args(argv).pages
+    for name in () if pages else SCRIPTS:
+        runpy.run_module(f"docs.generators.{name}", run_name="__main__")
+    for page in pages or PAGES:
+        old = page.read_text(encoding="utf-8")
+        new = examples.update_outputs(update_tables(old))
+        if new != old:
+            page.write_text(new, encoding="utf-8")
+            print(f"Updated {page}")
+
+
+if __name__ == "__main__":
+    main()
