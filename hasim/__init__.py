@@ -1,4 +1,4 @@
-"""hasim: learn how Pacemaker and Corosync clusters behave by breaking and repairing a simulated one.
+"""A Pacemaker and Corosync cluster simulator with an interactive Jupyter course.
 
 The public API is :class:`hasim.session.Session`, also available as ``hasim.Session``. Everything that needs
 matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
