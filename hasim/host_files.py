@@ -97,7 +97,7 @@ def _read_limited(stream: IO[bytes], name: str) -> bytes:
     except DecompressionLimitError:
         raise too_large from None
     except ValueError as error:
-        raise OSError(errno.EILSEQ, f"a compressed file that cannot be read: {error}", name) from None
+        raise OSError(errno.EILSEQ, f"cannot decompress the file: {error}", name) from None
 
 
 def _decode_text(data: bytes, name: str, cut: bool) -> str:
@@ -217,7 +217,7 @@ def append_text(path: str, text: str) -> None:
     data = compress(_encode_text(text), "" if _is_stream(path) else _choose_compression(path))
     with Path(path).open("ab", buffering=0) as file:
         if file.write(data) != len(data):
-            raise OSError(errno.EIO, "only a part could be written", path)
+            raise OSError(errno.EIO, "the file could be written only in part", path)
 
 
 class HostStorage:

@@ -47,7 +47,7 @@ def decompress(data: bytes, most: int) -> bytes:
         with bz2.BZ2File(BytesIO(data)) if suffix == ".bz2" else gzip.GzipFile(fileobj=BytesIO(data)) as file:
             content = file.read(most + 1)
     except EOFError:
-        raise ValueError("its end is missing") from None
+        raise ValueError("the data is truncated") from None
     except (OSError, zlib.error) as error:
         raise ValueError(f"damaged: {error}") from None
     if len(content) > most:

@@ -31,7 +31,7 @@ class Dialect(StrEnum):
         try:
             return cls(text)
         except ValueError:
-            raise ValueError(f"unknown dialect {text!r}; known are {', '.join(cls)}") from None
+            raise ValueError(f"unknown dialect {text!r}; choose from: {', '.join(cls)}") from None
 
     # the machines
 

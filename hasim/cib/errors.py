@@ -8,7 +8,7 @@ class CibError(Exception):
 
 
 class Unsupported(CibError):
-    """The input uses a feature that hasim does not model (exit status 3).
+    """The input uses a feature that hasim does not simulate (exit status 3).
 
     Raised by an explicit check before anything is decided, so that an unmodelled feature never leads to a
     silently wrong answer.

@@ -31,8 +31,8 @@ COMMANDS = {
     "report": ("report", "Write an HTML report of a saved session."),
     "film": ("film", "Write a saved session as an animated SVG image."),
     "grade": ("grade", "Grade the saved sessions of a class and write a CSV gradebook."),
-    "class": ("class_progress", "Show each learner's progress, from the autosaved sessions."),
-    "link": ("link", "Print links that open a lesson without an installation."),
+    "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
+    "link": ("link", "Print links that open a lesson without installing hasim."),
 }
 """The module and the summary of each subcommand."""
 

@@ -45,11 +45,11 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument(
         "--seconds",
         type=make_number_type(float, allow_zero=True),
-        help=f"time limit for event sequences; single faults are always tried (default: {DEFAULT_SEARCH_SECONDS})",
+        help=f"time limit for event sequences; single faults are always tested (default: {DEFAULT_SEARCH_SECONDS})",
     )
     parser.add_argument("--format", choices=FORMATS, default="text", help="output format (default: %(default)s)")
     parser.add_argument(
-        "--baseline", metavar="FILE", default="", help="earlier JSON output whose findings are accepted"
+        "--baseline", metavar="FILE", default="", help="accept the findings in this earlier JSON report"
     )
     parser.add_argument("--save", metavar="FOLDER", default="", help="write a session file for each finding")
     parser.add_argument("-v", "--verbose", action="store_true", help="print every finding, fault and service")

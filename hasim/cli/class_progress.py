@@ -38,7 +38,9 @@ EXAMPLES = (
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.add_argument("folder", metavar="FOLDER", help="contains one folder of autosaved sessions per learner")
+    parser.add_argument(
+        "folder", metavar="FOLDER", help="a folder with one subfolder of autosaved sessions per learner"
+    )
     parser.add_argument("--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until Ctrl-C")
     parser.add_argument(
         "--exam", metavar="NUMBER", type=int, default=PRACTICE_EXAM, help="the exam number (default: %(default)s)"

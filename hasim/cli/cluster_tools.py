@@ -26,7 +26,7 @@ def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     program = registry.lookup(name) if name in PROGRAMS else None  # Never rm or sed on real files.
     if program is None:
         matches = get_close_matches(name, list(commands), n=1)
-        hint = f"did you mean {matches[0]}?" if matches else "hasim --help lists them"
+        hint = f"did you mean {matches[0]}?" if matches else "run hasim --help for a list"
         raise CommandError(f"no such command or program: {name} ({hint})", ExitStatus.USAGE)
     path = os.environ.get("CIB_file", "")
     arguments = list(map(_decode_argument, arguments))

@@ -28,10 +28,14 @@ def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     number = make_number_type(int, allow_zero=True)
     add_session_argument(parser)
-    parser.add_argument("--from", dest="first", metavar="N", type=number, default=1, help="first input (default: 1)")
-    parser.add_argument("--to", dest="last", metavar="N", type=number, help="last input (default: the last)")
-    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session's name with .svg)")
-    parser.add_language_option(None, "the session's")
+    parser.add_argument(
+        "--from", dest="first", metavar="N", type=number, default=1, help="first step to include (default: 1)"
+    )
+    parser.add_argument(
+        "--to", dest="last", metavar="N", type=number, help="last step to include (default: the last one)"
+    )
+    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session file name with .svg)")
+    parser.add_language_option(None, "the session's language")
 
 
 def run(args: Namespace) -> ExitStatus:
@@ -44,7 +48,7 @@ def run(args: Namespace) -> ExitStatus:
     before = steps[first - 2].world if 1 < first <= len(steps) else session.initial_world
     animations = build_animations(before, steps[first - 1 : last], lang)
     if not animations:
-        problem = f"nothing happened between its inputs {first} and {last}, of {len(steps)}"
+        problem = f"nothing to animate between steps {first} and {last} (the session has {len(steps)})"
         raise CommandError(f"{args.session}: {problem}", ExitStatus.INVALID_DATA)
     frames = [frame for animation in animations for frame in animation.frames]
     image = render_animated_svg(frames, lang, " ".join(animation.summary for animation in animations))

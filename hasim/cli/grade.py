@@ -29,7 +29,9 @@ EXAMPLES = (
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.add_argument("folders", metavar="FOLDER", nargs="+", help="contains one session file or folder per learner")
+    parser.add_argument(
+        "folders", metavar="FOLDER", nargs="+", help="a folder with one session file or subfolder per learner"
+    )
     parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number")
     parser.add_argument(
         "--seconds",
@@ -46,7 +48,7 @@ def run(args: Namespace) -> ExitStatus:
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds)
     submissions = find_submissions(args.folders, args.lang)
     if not submissions:
-        problem = "no session files (*.jsonl) there, and no folders of learners"
+        problem = "no session files (*.jsonl) or learner folders found"
         raise CommandError(f"{args.folders[0]}: {problem}", ExitStatus.NO_INPUT)
     sources = [str(path) for submission in submissions for path in submission.files]
     if args.output:
@@ -63,7 +65,7 @@ def run(args: Namespace) -> ExitStatus:
             write_text(args.output, text, sources=sources)
             return ExitStatus.OK
         except OSError as error:
-            print_error(f"{args.output}: {error.strerror or error}; the table follows")
+            print_error(f"{args.output}: {error.strerror or error}; printing the table instead")
     use_utf8_output()
     print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
     return ExitStatus.CANNOT_WRITE if args.output else ExitStatus.OK

@@ -37,9 +37,9 @@ def build_launch_links(
     """
     for part in (owner, name):
         if not _NAME.fullmatch(part):
-            raise LaunchLinkError(f"not the name of an owner or a project: {part!r}")
+            raise LaunchLinkError(f"invalid owner or repository name: {part!r}")
     if not branch or re.search(r"[\s~^:?*\[\\]|\.\.|^/|/$", branch):
-        raise LaunchLinkError(f"not the name of a branch: {branch!r}")
+        raise LaunchLinkError(f"invalid branch name: {branch!r}")
     lesson = f"lab/tree/notebooks/{notebook}"
     binder = f"{BINDER}/v2/gh/{owner}/{name}/{quote(branch, safe='')}?{urlencode({'urlpath': lesson}, safe='/')}"
     live = _validate_url(site) if site else f"{build_pages_url(owner, name)}live"
@@ -61,7 +61,7 @@ def _build_nbgitpuller_url(owner: str, name: str, branch: str, lesson: str, hub:
 
 def _validate_url(url: str) -> str:
     if not re.fullmatch(r"https?://[^\s/?#]+(/[^\s?#]*)?", url):
-        raise LaunchLinkError(f"not the address of a server: {url!r} (such as https://hub.example.org)")
+        raise LaunchLinkError(f"invalid server URL: {url!r} (expected a URL such as https://hub.example.org)")
     return url.rstrip("/")
 
 

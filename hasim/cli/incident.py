@@ -42,7 +42,7 @@ def run(args: Namespace) -> console.ExitStatus:
     with console.show_progress("Reading") as progress:
         incident = read_incident(readers, args.lang, progress)
     for name, reason in incident.skipped:
-        console.print_error(f"{name}: {reason}; it was left out")
+        console.print_error(f"{name}: {reason}; skipping this file")
     if not incident.transitions:
         raise console.CommandError(
             f"{args.paths[0]}: {translate('incident.none', args.lang)}", console.ExitStatus.NO_INPUT

@@ -17,7 +17,7 @@ from hasim.session.share_link import decode_link, is_link
 if TYPE_CHECKING:
     from hasim.importers import ImportedConfig
 
-CONFIG_HELP = "CIB XML, crm configuration or pcs commands"
+CONFIG_HELP = "a file with CIB XML, a crm configuration, or pcs commands"
 
 
 def load_config(path: str, lang: str, *, runs: bool = True, corosync_conf: str | None = None) -> ImportedConfig:
@@ -56,15 +56,15 @@ def read_session_text(source: str) -> str:
     text = read_text(source, cut=True)
     complete = drop_partial_line(text)
     if complete != text:
-        print_error(f"{source}: its last line is cut off and was left out")
+        print_error(f"{source}: the last line is truncated and was skipped")
     return complete
 
 
 def warn_about_mismatch(source: str, session: Session) -> None:
     """Print a warning if the replay differs from the run that was saved."""
     if mismatch := session.replay_mismatch:
-        difference = f"goes differently than when it was saved (by hasim {mismatch.version})"
-        print_error(f"{source}: from input {mismatch.input_count} on it {difference}")
+        difference = f"the replay differs from the saved run (saved by hasim {mismatch.version})"
+        print_error(f"{source}: starting at input {mismatch.input_count}, {difference}")
 
 
 def derive_output_path(source: str, suffix: str) -> str:

@@ -44,7 +44,7 @@ def add_arguments(parser: CommandParser) -> None:
     source = parser.add_mutually_exclusive_group()
     source.add_argument("--cib", metavar="FILE", help="open this CIB instead of a lesson")
     source.add_argument("--configure", metavar="FILE", help="open this crm configuration instead of a lesson")
-    parser.add_language_option(None, "the system's")
+    parser.add_language_option(None, "the system language")
 
 
 def run(args: Namespace) -> ExitStatus:

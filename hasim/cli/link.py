@@ -29,9 +29,9 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument("--name", default="", help="name of the repository (default: from pyproject.toml)")
     parser.add_argument("--branch", default="main", help="branch to open (default: %(default)s)")
     parser.add_argument("--lesson", default="", help=LESSON_HELP)
-    parser.add_argument("--hub", default="", metavar="URL", help="a JupyterHub with nbgitpuller")
-    parser.add_argument("--site", default="", metavar="URL", help="the JupyterLite site (default: GitHub Pages)")
-    parser.add_language_option(None, "the system's")
+    parser.add_argument("--hub", default="", metavar="URL", help="URL of a JupyterHub that has nbgitpuller")
+    parser.add_argument("--site", default="", metavar="URL", help="URL of the JupyterLite site (default: GitHub Pages)")
+    parser.add_language_option(None, "the system language")
 
 
 def run(args: Namespace) -> ExitStatus:

@@ -27,8 +27,10 @@ EXAMPLES = (
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     add_session_argument(parser)
-    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session's name with .html)")
-    parser.add_language_option(None, "the session's")
+    parser.add_argument(
+        "-o", "--output", metavar="FILE", help="output file (default: the session file name with .html)"
+    )
+    parser.add_language_option(None, "the session's language")
 
 
 def run(args: Namespace) -> ExitStatus:

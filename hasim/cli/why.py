@@ -27,7 +27,9 @@ EXAMPLES = (
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.add_argument("file", metavar="FILE", help="a CIB with its status section, as from cibadmin --query")
+    parser.add_argument(
+        "file", metavar="FILE", help="a CIB with its status section, such as the output of cibadmin --query"
+    )
     parser.add_argument(
         "name", metavar="NAME", nargs="?", default="", help="a resource or node (default: all problems)"
     )

@@ -78,5 +78,5 @@ def get_exercise(name: str, exam: int = PRACTICE_EXAM) -> Exercise:
     """
     by_name = load_exercises(exam)
     if name not in by_name:
-        raise KeyError(f"there is no exercise {name!r}; there are {', '.join(by_name)}")
+        raise KeyError(f"there is no exercise {name!r}; choose from: {', '.join(by_name)}")
     return by_name[name]

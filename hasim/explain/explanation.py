@@ -166,9 +166,10 @@ class Explanation:
                 break
             parts.append(text)
         more = len(self.causes) - len(parts)
-        parts += [translate("answer.more", lang, count=more)] if more else []
-        links = describe_links(self.causes[: len(parts)], lang) if sum(map(len, parts)) < MAX_HEADLINE_LENGTH else ""
-        causes = translate("why.separator", lang).join([*parts, *([links] if links else [])])
+        if sum(map(len, parts)) < MAX_HEADLINE_LENGTH:
+            parts += describe_links(self.causes[: len(parts)], lang)
+        parts += [translate("answer.more-causes", lang, count=more)] if more else []
+        causes = translate("why.separator", lang).join(parts)
         sentence = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
         return join_sentences([sentence, self.actual_state], lang)
 
@@ -201,10 +202,10 @@ class Explanation:
         return f"<Explanation: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
 
 
-def describe_links(causes: Iterable[Cause], lang: str) -> str:
+def describe_links(causes: Iterable[Cause], lang: str) -> list[str]:
     """Describe up to three distinct links through which the causes affect the resource."""
     links: dict[ResourceDependency, None] = {}
     for cause in causes:
         for link in cause.links:
             links.setdefault(link)
-    return format_list([link.describe(lang) for link in list(links)[:3]], lang)
+    return [link.describe(lang) for link in list(links)[:3]]

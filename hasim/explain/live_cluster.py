@@ -114,7 +114,7 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
     node = next(iter(read_statuses(world)), None)
     cib = get_node_cib(world, node) if node is not None else None
     if cib is None:
-        raise KeyError("no node has a configuration now: the cluster is down everywhere")
+        raise KeyError("no configuration is available because the cluster is not running on any node")
     now, facts, timezone = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
         explanation = explain_node(cib, now, name, lang=lang, facts=facts, zone=timezone)

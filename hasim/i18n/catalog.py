@@ -39,7 +39,7 @@ def compile_catalog(po_file: Path) -> bytes:
 def load_catalog(lang: str) -> GNUTranslations:
     """Load the catalog of a language, compiling it if necessary. Raise ValueError for an unknown language."""
     if lang not in PO_FILES:
-        raise ValueError(f"unknown language {lang!r}; hasim speaks {', '.join(LANGUAGES)}")
+        raise ValueError(f"unknown language {lang!r}; choose from: {', '.join(LANGUAGES)}")
     mo_file = get_mo_path(PO_FILES[lang])
     try:
         compiled = mo_file.read_bytes()

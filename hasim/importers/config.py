@@ -270,7 +270,7 @@ class ImportedConfig:
         Raises
         ------
         hasim.cib.Unsupported
-            If the configuration uses a feature that the scheduler does not model.
+            If the configuration uses a feature that the scheduler does not simulate.
 
         Examples
         --------
@@ -307,7 +307,7 @@ def parse_config(
     ConfigImportError
         If the format is not recognized or the configuration is invalid.
     hasim.cib.Unsupported
-        If it uses a feature that the scheduler does not model.
+        If it uses a feature that the scheduler does not simulate.
 
     Examples
     --------
@@ -363,7 +363,7 @@ def _decode_conf(data: str | bytes) -> str:
     try:
         return decode_text(data)
     except ConfigImportError:
-        raise ConfigImportError("corosync-conf", error="it is empty or not a text file") from None
+        raise ConfigImportError("corosync-conf", error="the file is empty or is not a text file") from None
 
 
 def _read_stored_options(text: str) -> dict[str, Any]:

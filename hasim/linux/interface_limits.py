@@ -33,7 +33,7 @@ def reject_other_interface(machine: Machine, text: str) -> None:
         if machine.find_interface(name) is None:
             only, second = format_interface_arguments(machine, name)
             raise Unsupported(
-                f"the further interface {name} (create the session with {only} if the cluster runs on it, "
+                f"the additional interface {name} (create the session with {only} if the cluster runs on it, "
                 f"or with {second} if it is a second network)"
             )
 

@@ -18,21 +18,21 @@ from hasim.pacemaker.world import MutableCluster
 def _read_node(stage: MutableCluster, where: Mapping[str, Any]) -> str:
     name = where.get("node")
     if name not in stage.machines:
-        raise ValueError(f"unknown node {name!r}; there are {', '.join(stage.machines)}")
+        raise ValueError(f"unknown node {name!r}; choose from: {', '.join(stage.machines)}")
     return str(name)
 
 
 def _read_node_pair(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     pair = where.get("between")
     if not isinstance(pair, Sequence) or isinstance(pair, str) or len(pair) != 2 or pair[0] == pair[1]:
-        raise ValueError("between needs the names of two nodes")
+        raise ValueError("'between' needs the names of two nodes")
     return _read_node(stage, {"node": pair[0]}), _read_node(stage, {"node": pair[1]})
 
 
 def _read_host(where: Mapping[str, Any]) -> str:
     host = where.get("host")
     if not isinstance(host, str) or not host:
-        raise ValueError("host needs an address")
+        raise ValueError("'host' needs an address")
     return host
 
 
@@ -69,7 +69,7 @@ def _make_network_fault(
         second = stage.network.second
         if where.get("link"):
             if second is None:
-                raise ValueError("there is no second network; a session with links=2 has one")
+                raise ValueError("there is no second network; create the session with links=2")
             stage.network = replace(stage.network, second=change(second, stage, where))
         else:
             stage.network = change(stage.network, stage, where)
@@ -84,7 +84,7 @@ def _make_network_fault(
 def _read_disk(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     disk = where.get("disk", SHARED[0])
     if disk not in SHARED:
-        raise ValueError(f"unknown shared disk {disk!r}; there are {', '.join(SHARED)}")
+        raise ValueError(f"unknown shared disk {disk!r}; choose from: {', '.join(SHARED)}")
     return _read_node(stage, where), str(disk)
 
 
@@ -129,5 +129,5 @@ FAULTS: Mapping[str, Callable[..., None]] = {
 def apply_fault(stage: MutableCluster, fault: str, where: Mapping[str, Any]) -> None:
     """Cause a fault; ``where`` has its ``node``, ``between``, ``host`` or ``disk``. Raises ValueError."""
     if fault not in FAULTS:
-        raise ValueError(f"unknown fault {fault!r}; known are {', '.join(FAULTS)}")
+        raise ValueError(f"unknown fault {fault!r}; choose from: {', '.join(FAULTS)}")
     FAULTS[fault](stage, where)

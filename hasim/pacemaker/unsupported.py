@@ -18,7 +18,7 @@ MAX_GUESTS = 24
 
 
 def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
-    """Raise Unsupported for features and resource agents that hasim does not model in a running cluster.
+    """Raise Unsupported for features and resource agents that hasim does not simulate in a running cluster.
 
     An agent in ``stub_agents`` is allowed, as its stub acts for it. So is an agent that is not installed on
     ``machine``: as in a real cluster, its operations will fail. An OCF script that a user has written is allowed too.

@@ -209,7 +209,7 @@ class AutosaveJournal:
             except FileNotFoundError:
                 get_storage().write(name, text)
                 return name
-        raise OSError(f"{self.path}: too many earlier sessions are kept beside it")
+        raise OSError(f"{self.path}: too many earlier sessions are saved in this folder; delete some")
 
     def save_to_sibling(self, state: SavedState) -> AutosaveJournal:
         """Save to an unused sibling path and return its journal. Raises OSError."""
@@ -220,7 +220,7 @@ class AutosaveJournal:
             except JournalConflictError:
                 continue
             return journal
-        raise OSError(f"{self.path}: too many other sessions are kept beside it")
+        raise OSError(f"{self.path}: too many other sessions are saved in this folder; delete some")
 
 
 def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int, int]:

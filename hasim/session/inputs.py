@@ -130,7 +130,7 @@ class SessionInput:
 def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
     """Parse the JSON object of an input. Raises SessionError if it is invalid."""
     if not isinstance(data, dict):
-        raise SessionError('an input is an object such as {"settle": true}')
+        raise SessionError('an input must be an object such as {"settle": true}')
     used, action = _parse_action(data, tuple(nodes))
     checksum = data.get(CHECKSUM_KEY)
     return SessionInput(
@@ -154,7 +154,7 @@ def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str
         return {"settle"}, SettleAction()
     if "fault" in data:
         return _parse_fault(data, nodes)
-    raise SessionError("an input has one of the keys run, write, wait, settle and fault")
+    raise SessionError("an input must have one of the keys run, write, wait, settle, or fault")
 
 
 def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
@@ -174,7 +174,7 @@ def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str]
         where = {"node": _parse_node(data, "node", nodes), "disk": _parse_text(data, "disk")}
     else:
         known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS)
-        raise SessionError(f"unknown fault {kind!r}; known are {', '.join(known)}")
+        raise SessionError(f"unknown fault {kind!r}; choose from: {', '.join(known)}")
     if "link" in data and kind in (*LINK_FAULTS, *PATH_FAULTS):
         if data["link"] not in (0, 1):
             raise SessionError(f'"link" is {data["link"]!r}, expected 0 or 1')
@@ -192,13 +192,13 @@ def _parse_node(data: dict[str, Any], key: str, nodes: tuple[str, ...]) -> str:
 def _parse_text(data: dict[str, Any], key: str) -> str:
     value = data.get(key)
     if not isinstance(value, str):
-        raise SessionError(f'"{key}" needs a text')
+        raise SessionError(f'"{key}" must be a string')
     return _repair_surrogates(value)
 
 
 def _parse_replies(value: Any) -> tuple[Reply, ...]:
     if not isinstance(value, list) or not all(isinstance(reply, str | dict) for reply in value):
-        raise SessionError('"typed" needs a list of lines, and of edits with the keys "original" and "text"')
+        raise SessionError('"typed" must be a list of lines and of edits with the keys "original" and "text"')
     return tuple(
         _repair_surrogates(reply)
         if isinstance(reply, str)
@@ -231,10 +231,14 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
         except RecursionError:
             raise SessionError(f"line {number} is nested too deeply") from None
     if not rows or not isinstance(rows[0][1], dict) or "hasim" not in rows[0][1]:
-        raise SessionError('not a session file: its first line is no head such as {"hasim": 1, "scenario": "tutorial"}')
+        raise SessionError(
+            'not a session file: the first line is not a header such as {"hasim": 1, "scenario": "tutorial"}'
+        )
     header = rows[0][1]
     if header["hasim"] != FORMAT_VERSION:
-        raise SessionError(f"the session file has format {header['hasim']!r}, this hasim reads {FORMAT_VERSION}")
+        raise SessionError(
+            f"the session file has format {header['hasim']!r}, but this version of hasim reads format {FORMAT_VERSION}"
+        )
     return header, rows[1:]
 
 

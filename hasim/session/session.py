@@ -1139,7 +1139,7 @@ class Session(VerbMixin):
             try:
                 session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
             except BudgetExceeded:
-                raise SessionError("its configuration is more work than a session may be") from None
+                raise SessionError("the configuration is too large to simulate in a session") from None
             for count, (number, data) in enumerate(rows, 1):
                 try:
                     session.apply(data)
@@ -1199,7 +1199,7 @@ class Session(VerbMixin):
         if (header, masked) == (self.header, inputs):
             return self
         if not replays and not is_equivalent(masked):
-            raise SessionError("its configuration depends on a value that looks like a password")
+            raise SessionError("the configuration depends on a value that looks like a password")
         return replays[-1]
 
     def to_link(self) -> str:

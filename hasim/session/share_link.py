@@ -66,8 +66,8 @@ def encode_link(session_file: str) -> str:
     text = f"hasim{VERSION}.{_encode_base64(data)}.{_compute_checksum(data)}"
     if len(text) > MAX_CHARACTERS or len(compact) > MAX_BYTES:
         raise LinkError(
-            f"this session is too large for a link: it would have {len(text)} characters, at most {MAX_CHARACTERS} "
-            "are allowed; pass on the session file instead"
+            f"this session is too large for a link ({len(text)} characters; the limit is {MAX_CHARACTERS}); "
+            "share the session file instead"
         )
     return text
 
@@ -78,13 +78,13 @@ def decode_link(text: str) -> str:
     match = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(unwrapped)
     if match is None:
         if _PREFIX_PATTERN.search(text):
-            raise LinkError("the link is cut off: its end is missing")
-        raise LinkError('this is no link to a session: it has no part such as "hasim1.DATA.CHECK"')
+            raise LinkError("the link is truncated; copy the whole link and try again")
+        raise LinkError('this is not a session link: it has no part of the form "hasim1.DATA.CHECK"')
     data = _decode_payload(match)
     if data is None and _LINK_PATTERN.search(unwrapped):  # a mail program may have wrapped it
         data = _decode_payload(_LINK_PATTERN.search(unwrapped) or match)
     if data is None:
-        raise LinkError("the link was changed or cut off on its way: its check sum is wrong")
+        raise LinkError("the link was changed or truncated: its checksum is wrong")
     return _inflate(data)
 
 
@@ -92,7 +92,7 @@ def _decode_payload(match: re.Match[str]) -> bytes | None:
     """Return the compressed data, or None if it is corrupt. Raises LinkError for a wrong version or length."""
     version, body, checksum = match.groups()
     if version != str(VERSION):
-        raise LinkError(f"the link has version {version[:9]}, this hasim reads version {VERSION}")
+        raise LinkError(f"the link has version {version[:9]}, but this version of hasim reads version {VERSION}")
     if len(match[0]) > MAX_CHARACTERS:
         raise LinkError(f"the link is longer than {MAX_CHARACTERS} characters")
     try:
@@ -110,11 +110,11 @@ def _inflate(data: bytes) -> str:
         raise LinkError("the link's content is damaged") from None
     if not decompressor.eof:
         size = f"more than {MAX_BYTES // 1024} KiB" if decompressor.unconsumed_tail else "an incomplete text"
-        raise LinkError(f"the link unpacks to {size}: refused")
+        raise LinkError(f"the link is too large to open: it unpacks to {size}")
     try:
         return content.decode()
     except UnicodeDecodeError:
-        raise LinkError("the link's content is no text") from None
+        raise LinkError("the link's content is not text") from None
 
 
 def _encode_base64(data: bytes) -> str:

@@ -32,5 +32,5 @@ def set_storage(storage: Storage) -> None:
 def get_storage() -> Storage:
     """Return the installed backend. Raises OSError if there is none."""
     if not _current:
-        raise OSError("no storage is installed here: sessions cannot be saved or loaded")
+        raise OSError("sessions cannot be saved or loaded because no storage is available")
     return _current[0]

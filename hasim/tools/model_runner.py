@@ -92,7 +92,7 @@ def _render_metadata(name: str, agent: ResourceAgent | None) -> str:
     """Return OCF metadata with the names, flags and advised values of an agent. hasim has no descriptions."""
     known = get_packaged_agent(name)
     if known is None:
-        raise Unsupported(f"the description of the agent {name}")
+        raise Unsupported(f"the metadata of the agent {name}")
     reloadable = agent.reloadable if agent is not None else None
     parameters = []
     for parameter in known.parameters.values():

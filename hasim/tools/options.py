@@ -81,7 +81,7 @@ def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
     ]
     return tuple(
         Option(
-            name, name if len(name) == 1 else "", name if len(name) > 1 else "", takes, "not modelled", modelled=False
+            name, name if len(name) == 1 else "", name if len(name) > 1 else "", takes, "not simulated", modelled=False
         )
         for name, takes in names
     )

@@ -145,7 +145,7 @@ def sbd(context: ProgramContext, arguments: list[str]) -> int:
 def _dispatch(context: NodeContext, given: SbdArgs) -> int:
     name = given.words[0]
     if name == "watch":
-        raise Unsupported("sbd watch by hand; the service starts it together with Corosync")
+        raise Unsupported("running sbd watch manually (the sbd service starts it with Corosync)")
     commands = {
         "create": _create,
         "dump": _dump,

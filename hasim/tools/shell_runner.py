@@ -125,7 +125,7 @@ def run_line(stage: MutableCluster, node: str, line: str, terminal: Tty | None =
     ValueError if there is no such node. A node that is off cannot be reached, as by ssh.
     """
     if node not in stage.machines:
-        raise ValueError(f"unknown node {node!r}; known are {', '.join(stage.machines)}")
+        raise ValueError(f"unknown node {node!r}; choose from: {', '.join(stage.machines)}")
     if stage.machines[node].power is not PowerState.ON:
         return CommandResult("", f"ssh: connect to host {node} port 22: {ConnectFailure.NO_ROUTE}\n", CONNECTION_LOST)
     out: list[str] = []
@@ -256,10 +256,10 @@ def write_file(stage: MutableCluster, node: str, path: str, text: str) -> None:
     ValueError with a message of one line if there is no such node, if it is off, or if the file cannot be written.
     """
     if node not in stage.machines:
-        raise ValueError(f"unknown node {node!r}; known are {', '.join(stage.machines)}")
+        raise ValueError(f"unknown node {node!r}; choose from: {', '.join(stage.machines)}")
     machine = stage.machines[node]
     if not machine.on:
-        raise ValueError(f"{node} is off: {path} cannot be written")
+        raise ValueError(f"{node} is powered off, so {path} cannot be written")
     path = normalize_path(path, machine.shell.cwd)
     try:
         MachineFiles(stage, node).change(machine.with_file(path, text, now=stage.now).files)

@@ -28,7 +28,7 @@ HELP = Option("help", "?", "help", help="show this text", more=("help-all",))
 FORMAT = (
     Option("output-as", "", "output-as", OptionArity.VALUE, help="text or xml"),
     Option("output-to", "", "output-to", OptionArity.VALUE, help="name of a file for the output, - for the screen"),
-    Option("text-fancy", "", "text-fancy", help="text in more colours", modelled=False),
+    Option("text-fancy", "", "text-fancy", help="text with additional colors", modelled=False),
 )
 """The options for formatted output that many tools have in common."""
 PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="has no effect without lists", modelled=True, idle=True))

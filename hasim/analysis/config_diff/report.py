@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, Final, Literal
+from typing import Any, Final
 
 from hasim.analysis.check_command import CheckOptions, CheckOutput, slugify_key
 from hasim.analysis.config_diff.compare import (
@@ -162,14 +162,14 @@ def _format_limits(comparison: ConfigComparison, lang: str) -> Iterator[str]:
 def _format_summary(comparison: ConfigComparison, lang: str) -> str:
     worse, better = (len(comparison.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
     worse += len(comparison.new_errors)
-    things = [translate("change.things", lang, count=count) for count in (worse, better)]
+    regressions = translate("change.regressions", lang, count=worse)
+    improvements = translate("change.improvements", lang, count=better)
     if worse and better:
-        second = translate("change.things.again", lang, count=better)
-        return translate("change.head.both", lang, worse=things[0], better=second)
+        return translate("change.head.both", lang, worse=regressions, better=improvements)
     if worse:
-        return translate("change.head.worse", lang, worse=things[0])
+        return translate("change.head.worse", lang, worse=regressions)
     if better:
-        return translate("change.head.better", lang, better=things[1])
+        return translate("change.head.better", lang, better=improvements)
     return translate(
         "change.head.waits"
         if comparison.select(ChangeKind.SLOWER) or comparison.select(ChangeKind.FASTER)
@@ -188,10 +188,10 @@ def _format_change(explained: ExplainedOutcomeChange, number: int, lang: str) ->
 
 
 def describe_change(change: OutcomeChange, lang: str) -> str:
-    """Describe the fault, the services and both outcomes in one sentence."""
+    """Describe the fault, the services and both outcomes."""
     services = format_names(list(change.services), lang)
     faults = describe_faults(FailoverRowGroup(tuple(FailoverRow(event, ()) for event in change.events)), lang)
-    old, new = _describe_outcome("was", change.old, lang), _describe_outcome("is", change.new, lang)
+    old, new = _describe_outcome(change.old, lang), _describe_outcome(change.new, lang)
     if change.kind in (ChangeKind.ADDED, ChangeKind.GONE):
         return translate(
             "change.alone", lang, faults=faults, services=services, end=new if change.kind is ChangeKind.ADDED else old
@@ -199,11 +199,11 @@ def describe_change(change: OutcomeChange, lang: str) -> str:
     return translate("change.line", lang, faults=faults, services=services, old=old, new=new)
 
 
-def _describe_outcome(tense: Literal["was", "is"], worst: WorstOutcome | None, lang: str) -> str:
+def _describe_outcome(worst: WorstOutcome | None, lang: str) -> str:
     if worst is None:
-        return translate(f"change.{tense}.never", lang)
+        return translate("change.outcome.never", lang)
     outcome = worst.outcome
-    key = f"change.{tense}.{outcome.verdict}"
+    key = f"change.outcome.{outcome.verdict}"
     if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
         key += f".{outcome.conflict}"
     elif outcome.verdict is ServiceVerdict.MOVES and outcome.downtime is None:

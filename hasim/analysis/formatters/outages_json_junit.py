@@ -85,7 +85,7 @@ def parse_baseline(text: str) -> frozenset[str]:
     data = json.loads(text)
     keys = data.get("accepted") if isinstance(data, dict) else None
     if not isinstance(keys, list) or not all(isinstance(key, str) for key in keys):
-        raise ValueError('not the output of hasim check --format json: it has no list "accepted"')
+        raise ValueError('not the output of hasim check --format json: the "accepted" list is missing')
     return frozenset(keys)
 
 

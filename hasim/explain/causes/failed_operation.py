@@ -127,7 +127,7 @@ class FailureCauseBuilder:
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
-            kinds = ", ".join(tag.removeprefix("rsc_") for tag in missing)
+            kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
             key, fields = "alone", fields | {"other": other.configured_id, "missing": kinds}
         return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,))
 

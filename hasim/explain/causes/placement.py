@@ -44,9 +44,8 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
     root = _explain_root(search, row, lang)
     if row.reason and links:
         root = translate("restarts.root", lang, resource=row.resource, reason=root)
-    return translate("why.separator", lang).join(
-        [*([root] if root else []), *([format_list([link.describe(lang) for link in links], lang)] if links else [])]
-    )
+    clauses = [root, *(link.describe(lang) for link in links)]
+    return translate("why.separator", lang).join(filter(None, clauses))
 
 
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:

@@ -77,7 +77,7 @@ class Remedy:
 
     def describe(self, lang: str) -> str:
         """Return the changes and their risk as a sentence without a full stop, in the language `lang`."""
-        text = format_list([change.describe(lang) for change in self.changes], lang)
+        text = translate("check.then", lang).join(change.describe(lang) for change in self.changes)
         return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
 
     def format_lines(self, lang: str) -> list[str]:

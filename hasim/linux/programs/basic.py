@@ -151,7 +151,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
     context.terminal = None  # A live program would never end.
     status = context.execute(parsed.operands[1:], context.stdin)
     if limit and round(context.now - begin, 3) > limit:
-        raise Unsupported(f"timeout ending a command, which took more than {parsed.operands[0]} and is done")
+        raise Unsupported(f"timeout interrupting a command (it ran for more than {parsed.operands[0]} and completed)")
     return status
 
 

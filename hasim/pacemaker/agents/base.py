@@ -120,7 +120,7 @@ class ResourceAgent:
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the resource is actually running on the machine, regardless of the CIB."""
-        raise LookupError(f"{type(self).__name__} cannot tell whether it runs")
+        raise LookupError(f"{type(self).__name__} cannot determine whether it is running")
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether clients are served. Override this if worker processes can outlive the resource."""

@@ -1,4 +1,4 @@
-"""The stub agent, which replaces any agent that hasim does not model.
+"""The stub agent, which replaces any agent that hasim does not simulate.
 
 It starts, stops, monitors, promotes and migrates a process named after the agent. The requirements of the real
 program (files, data, a license) are assumed to be met, except for storage that other resources provide (see

@@ -54,7 +54,7 @@ def read_files(stage: MutableCluster, node: str, pid: int) -> CorosyncState:
 
 @before_start("corosync.service")
 def reject_unsupported(stage: MutableCluster, node: str) -> None:
-    """Raise Unsupported if corosync.conf uses something that hasim does not model; a broken file is ignored here."""
+    """Raise Unsupported if corosync.conf uses something that hasim does not simulate; a broken file is ignored here."""
     try:
         conf = _load_conf(stage, node)
     except (ConfError, StartupError):
@@ -70,7 +70,7 @@ def _find_unsupported(stage: MutableCluster, node: str, conf: CorosyncConf) -> I
         LOOPBACK,
         stage.network.addresses[node],
     ):
-        yield Unsupported(f"a bindnetaddr of another network than the cluster's ({conf.network}) in corosync.conf")
+        yield Unsupported(f"a bindnetaddr outside the cluster's network ({conf.network}) in corosync.conf")
     own = _find_local_entry(stage, node, conf)
     if own is not None and own.name and own.name.partition(".")[0] != node.partition(".")[0]:
         names = ", ".join(f'"{_find_listed_name(stage, node, conf, machine)}"' for machine in stage.nodes)

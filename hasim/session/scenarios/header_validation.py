@@ -169,8 +169,8 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     sbd, device = options.sbd, None if options.dialect.has_early_daemons else conf.device
     if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
         raise CibError(
-            f"the cluster cannot run: sbd distrusts a quorum device whose sync_timeout ({device.sync_timeout} ms) "
-            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise the latter and stonith-watchdog-timeout"
+            f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "
+            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); increase SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
         )
     if conf.links > options.links:
         raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")
@@ -205,9 +205,9 @@ def _parse_text(header: Mapping[str, Any], name: str, default: str) -> str:
     if value is None:
         return default
     if not isinstance(value, str):
-        raise ValueError(f"{name} must be a text, not {value!r}")
+        raise ValueError(f"{name} must be a string, not {value!r}")
     if not is_encodable(value):
-        raise ValueError(f"{name} holds half a character")
+        raise ValueError(f"{name} contains an unpaired Unicode surrogate")
     return value
 
 
@@ -221,7 +221,7 @@ def _parse_start(text: str, timezone: str) -> int:
     try:
         start = datetime.fromisoformat(text)
     except ValueError:
-        raise ValueError(f"start is not an ISO time: {text!r}") from None
+        raise ValueError(f"start is not an ISO 8601 time: {text!r}") from None
     if start.tzinfo is None:
         start = start.replace(tzinfo=get_timezone(timezone))
     get_timezone(timezone)

@@ -161,9 +161,11 @@ def commit_config(stage: MutableCluster, cib: Cib) -> None:
     """Commit a configuration. Raises ValueError, CibError or Unsupported."""
     first = find_first_online(stage)
     if stage.stacks[first].cib is None or not find_dc(stage, first):
-        raise ValueError("the cluster of this scenario did not come up")
+        raise ValueError("the cluster for this scenario failed to start")
     for element in find_invalid_ids(cib.configuration):
-        raise CibError(f"<{element.tag}> has the id {element.id!r}: an id has letters, digits, '.', '-' and '_' only")
+        raise CibError(
+            f"<{element.tag}> has the id {element.id!r}: an id may contain only letters, digits, '.', '-', and '_'"
+        )
     reject_unsupported(cib, stage.machines[first], stage.stub_agents)
     update_configuration(stage, first, cib, "cibadmin", "root", rejoin=False)  # A restored status is current.
     for node in list_controllers(stage, first):  # as if the cluster had started with this configuration

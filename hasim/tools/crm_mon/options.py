@@ -94,7 +94,7 @@ _OPTIONS = (
     ),
 )
 
-TOOL = ToolSpec("crm_mon", "Shows the state of the cluster's nodes and resources.", _OPTIONS)
+TOOL = ToolSpec("crm_mon", "Show the status of the cluster's nodes and resources.", _OPTIONS)
 _SECTION_OPTIONS = {
     "attributes": ("attributes",),
     "failcounts": ("failcounts",),

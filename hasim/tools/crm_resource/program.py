@@ -138,7 +138,7 @@ _OPTIONS = (
 )
 _UNKNOWN_FORM = "{name}: Error creating output format {form}: Unknown output format"
 TOOL = ToolSpec(
-    *("crm_resource", "Asks about cluster resources and changes them.", _OPTIONS),
+    *("crm_resource", "Query and modify cluster resources.", _OPTIONS),
     unknown_form=(f"{_UNKNOWN_FORM}\nError performing operation: Error occurred", 1),
 )
 _HANDLERS = {option.name: function for option, function in COMMANDS}

@@ -141,7 +141,7 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
     old = run.dialect.has_early_messages
     if agent.standard in _BY_CLUSTER_ONLY:
         if old:
-            raise Unsupported(f"running {agent.name} by hand", "command", action)
+            raise Unsupported(f"running {agent.name} manually", "command", action)
         return ActionResult(
             _UNIMPLEMENTED, f"Manual execution of the {agent.standard} standard is unsupported", 0, _ERROR
         )

@@ -12,7 +12,7 @@ _SOURCES = ("live-check", "xml-file", "xml-pipe")
 _TOPICS = ("output", "operations", "synthetic", "artifact", "source")
 TOOL = ToolSpec(
     "crm_simulate",
-    "Shows what the cluster would do in a situation.",
+    "Simulate how the cluster would respond to events.",
     (
         Option("run", "R", "run", help="show what the cluster would do"),
         Option("simulate", "S", "simulate", help="also execute it, and show the status afterwards"),

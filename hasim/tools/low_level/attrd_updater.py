@@ -13,7 +13,7 @@ from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, T
 
 TOOL = ToolSpec(
     "attrd_updater",
-    "Sets and asks for transient node attributes.",
+    "Query and set transient node attributes.",
     (
         Option("name", "n", "name", OptionArity.VALUE, help="attribute name"),
         Option("update", "U", "update", OptionArity.VALUE, help="set the value", old=("value",)),

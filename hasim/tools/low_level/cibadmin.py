@@ -26,7 +26,7 @@ from hasim.tools.version import get_feature_set, get_newest_schema
 
 TOOL = ToolSpec(
     "cibadmin",
-    "Shows and edits the CIB as XML.",
+    "Show and edit the CIB as XML.",
     (
         Option("query", "Q", "query", help="show the CIB or a part of it"),
         Option("create", "C", "create", help="add elements"),

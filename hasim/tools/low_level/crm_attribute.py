@@ -36,7 +36,7 @@ _OPTIONS = (
     Option("promotion", "p", "promotion", OptionArity.MAYBE, help="the promotion score of this resource"),
     *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
 )
-TOOL = ToolSpec("crm_attribute", "Asks for attributes and sets them.", _OPTIONS)
+TOOL = ToolSpec("crm_attribute", "Query and set node attributes and cluster properties.", _OPTIONS)
 _SCOPES = {"crm_config": "crm_config", "nodes": "nodes", "status": "status", "reboot": "status", "forever": "nodes"}
 _SCOPES |= {"rsc_defaults": "rsc_defaults", "op_defaults": "op_defaults"}
 _SCOPES |= {"tickets": "tickets"}

@@ -10,7 +10,7 @@ from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
 
 TOOL = ToolSpec(
     "crm_diff",
-    "Compares two configurations, or applies a difference to one.",
+    "Compare two configurations, or apply a patch to one.",
     (
         Option("original", "o", "original", OptionArity.VALUE, help="file with the original"),
         Option("original-string", "O", "original-string", OptionArity.VALUE, help="the original itself"),

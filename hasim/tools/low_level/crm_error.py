@@ -13,7 +13,7 @@ from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec
 
 TOOL = ToolSpec(
     "crm_error",
-    "Says what error numbers mean.",
+    "Look up the meaning of an error code.",
     (
         *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
         Option("name", "n", "name", help="say also the name that the source code uses"),

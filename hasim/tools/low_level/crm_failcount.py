@@ -16,7 +16,7 @@ from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, To
 
 TOOL = ToolSpec(
     "crm_failcount",
-    "Asks for fail counts and deletes them.",
+    "Query and clear fail counts.",
     (
         Option("query", "G", "query", help="show the fail count"),
         Option("delete", "D", "delete", help="forget the failures"),

@@ -9,7 +9,7 @@ from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, To
 
 TOOL = ToolSpec(
     "crm_master",
-    "Asks for a resource's promotion score, sets it and deletes it; crm_attribute --promotion does the same.",
+    "Query, set, or delete a resource's promotion score (same as crm_attribute --promotion).",
     (
         Option("query", "G", "query", help="show the score", more=("get-value",)),
         Option("update", "v", "update", OptionArity.VALUE, help="set it", more=("attr-value",)),

@@ -11,7 +11,7 @@ from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_
 
 TOOL = ToolSpec(
     "crm_node",
-    "Tells about cluster nodes.",
+    "Show information about cluster nodes.",
     (
         Option("list", "l", "list", help="all known nodes with their states"),
         Option("partition", "p", "partition", help="the nodes of this partition"),

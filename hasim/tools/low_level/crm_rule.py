@@ -14,7 +14,7 @@ from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec
 
 TOOL = ToolSpec(
     "crm_rule",
-    "Says whether rules of the configuration are in effect.",
+    "Check whether rules in the configuration are in effect.",
     (
         *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
         Option("check", "c", "check", help="check rules"),

@@ -18,7 +18,7 @@ from hasim.tools.version import get_feature_set, get_newest_schema
 _VALUE = OptionArity.VALUE
 TOOL = ToolSpec(
     "crm_shadow",
-    "Makes copies of the configuration, to try changes on them.",
+    "Test changes on a copy of the configuration.",
     (
         Option("which", "w", "which", help="say which copy is in use"),
         Option("display", "p", "display", help="show the copy in use"),

@@ -11,7 +11,7 @@ from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, To
 
 TOOL = ToolSpec(
     "crm_standby",
-    "Puts nodes into standby and back.",
+    "Put nodes in standby or take them out of it.",
     (
         Option("query", "G", "query", help="show the setting, as without any command", idle=True),
         Option("update", "v", "update", OptionArity.VALUE, help="on or off"),

@@ -15,7 +15,7 @@ from hasim.tools.working_set import add_constraints, unpack_working_set
 _VALUE = OptionArity.VALUE
 TOOL = ToolSpec(
     "crm_ticket",
-    "Asks about cluster tickets and changes them.",
+    "Query and modify cluster tickets.",
     (
         Option("info", "l", "info", help="show tickets"),
         Option("details", "L", "details", help="show tickets with all that is known of them"),

@@ -21,7 +21,7 @@ from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec
 MORE_WORDS = replace(VERBOSE, help="show errors; twice: warnings, too", idle=False)
 TOOL = ToolSpec(
     "crm_verify",
-    "Checks a configuration.",
+    "Check a configuration for errors.",
     (
         Option("live", "L", "live-check", help="check the running cluster's configuration, or that of CIB_file"),
         Option("file", "x", "xml-file", OptionArity.VALUE, help="check a file"),

@@ -14,7 +14,7 @@ from hasim.tools.working_set import unpack_working_set
 
 TOOL = ToolSpec(
     "crmadmin",
-    "Asks controllers about themselves.",
+    "Query the status of the cluster's controllers.",
     (
         Option("dc", "D", "dc_lookup", help="the designated controller"),
         Option("status", "S", "status", OptionArity.VALUE, help="the state of a node's controller"),

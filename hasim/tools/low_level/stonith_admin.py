@@ -19,7 +19,7 @@ from hasim.tools.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpe
 
 TOOL = ToolSpec(
     "stonith_admin",
-    "Access the fencing of a cluster.",
+    "Manage fence devices and fence nodes.",
     (
         Option("list", "l", "list", OptionArity.VALUE, help="the devices that can fence this host"),
         Option("list-registered", "L", "list-registered", help="all devices that are registered here"),
@@ -131,7 +131,7 @@ def _query_agent(context: ProgramContext, parsed: ParsedArgs, missing: str, say:
     if not agent:
         return context.fail(f"Please specify an agent to query using -a,--agent [value]\n{TOOL.usage}", _USAGE)
     if agent in _get_fence_agents():
-        raise Unsupported(f"what the fence agent {agent} says of itself", "command", "agent")
+        raise Unsupported(f"the metadata of the fence agent {agent}", "command", "agent")
     say(missing)
     return _NO_DEVICE
 

@@ -148,7 +148,7 @@ def _run_parted_commands(editor: TableEditor, words: list[str]) -> None:
 
     def take() -> str:
         if not words:
-            raise Unsupported("prompts of parted for missing arguments; give them with the command")
+            raise Unsupported("parted's prompts for missing arguments; pass them on the command line")
         return words.pop(0)
 
     unit = "mb"

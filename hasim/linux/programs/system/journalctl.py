@@ -92,7 +92,7 @@ def _filter_by_time(context: MachineContext, parsed: ParsedOptions, lines: list[
     until = _parse_time(context, parsed.get("U") or parsed.get("until"))
     if parsed.has("b", "boot"):
         if parsed.get("boot") not in ("", "0"):
-            raise Unsupported("journalctl of an earlier boot")
+            raise Unsupported("journalctl for an earlier boot")
         since = max(since or 0, context.stage.start + context.machine.booted // 1000)
     if since is None and until is None:
         return lines

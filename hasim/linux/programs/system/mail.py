@@ -15,7 +15,7 @@ def mail(context: MachineContext, arguments: list[str]) -> int:
     """mail -s SUBJECT ADDRESS...: send standard input; reading mail is `cat /var/spool/mail/ADDRESS`."""
     parsed = getopt("mail", arguments, "s:", (), idle="r= S= E n v")
     if not parsed.operands:
-        raise Unsupported("reading mail with mail: look into /var/spool/mail")
+        raise Unsupported("reading messages with mail (see /var/spool/mail)")
     for address in parsed.operands:
         head = f"From root@{context.node}\nTo: {address}\nSubject: {parsed.get('s')}\n\n"
         machine = context.machine

@@ -174,7 +174,7 @@ def psql(context: MachineContext, arguments: list[str]) -> int:
     handler = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
     is_change = re.match(r"(?i)(create|alter|drop|grant)\s+(?!system\b)", text)
     if handler is None and not is_change:
-        raise Unsupported(f"the SQL of psql: {text or 'an interactive session'}")
+        raise Unsupported(f"SQL in psql: {text or 'an interactive session'}")
     data = _find_data_directory(context, "")
     if postgres.find_server(context.machine, data) is None:
         return context.fail("psql: error: connection to server on socket failed: No such file or directory")

@@ -53,7 +53,7 @@ def ss(context: MachineContext, arguments: list[str]) -> int:
     """ss [-tulap]"""
     parsed = getopt("ss", arguments, "tulap", ("tcp", "udp", "listening", "all"), idle="n numeric 4 w")
     if parsed.operands:
-        raise Unsupported("the filters of ss")
+        raise Unsupported("ss filters")
     form = "{0:<6}" * (parsed.has("t", "tcp") == parsed.has("u", "udp")) + "{1:<7}{2:<7}{3:<7}{4:>21} {5:>17} {6}\n"
     context.out(form.format("Netid", "State", "Recv-Q", "Send-Q", "Local Address:Port", "Peer Address:Port", "Process"))
     for protocol, address, process in _select_sockets(context, parsed):

@@ -71,7 +71,7 @@ def _ask_device_options(dialog: Dialog) -> dict[str, str]:
     host = dialog.require("qnetd-hostname", "HOST or IP of the QNetd server to be used", "Address of QNetd is required")
     keys = {key: dialog.ask(question, default) for key, (_, question, default) in _SETTINGS.items()}
     if dialog.ask("Heuristics COMMAND to run with absolute path"):
-        raise Unsupported("heuristics of a quorum device")
+        raise Unsupported("quorum device heuristics")
     return _validate(dialog.local, {"host": host, **keys})
 
 

@@ -58,7 +58,7 @@ def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryState]:
     """Return the node's context and the report of this run of crm, whose events may not have been collected yet."""
     context = shell.get_live_context()
     if not isinstance(context, NodeContext):
-        raise Unsupported("crm history of a file: it is about the logs of running nodes")
+        raise Unsupported("crm history on a CIB file (it needs the logs of running nodes)")
     if not isinstance(shell.report, HistoryState):
         shell.report = HistoryState(context.now - _HOUR)
     return context, shell.report

@@ -48,7 +48,7 @@ def add(run: Invocation, words: list[str]) -> None:
     require_node(run)
     name, options = words[0], words[1:]
     if any(option.startswith(("watchdog=", "device=")) for option in options):
-        raise Unsupported("pcs cluster node add: watchdogs and devices of SBD")
+        raise Unsupported("pcs cluster node add: SBD watchdogs and devices")
     unknown = [option for option in options if not option.startswith("addr=")]
     if unknown:
         raise PcsUsageError(f"Unknown option{'s' * (len(unknown) > 1)} {format_quoted_list(unknown)} for node '{name}'")

@@ -101,4 +101,4 @@ def unblock(run: Invocation, words: list[str]) -> None:
         raise PcsError("cluster is not waiting for nodes to establish quorum")
     if code:
         raise PcsError("unable to check quorum status")
-    raise Unsupported("pcs quorum unblock: cancelling the wait for all nodes")
+    raise Unsupported("pcs quorum unblock: canceling the wait for all nodes")

@@ -121,7 +121,7 @@ def _check_options(
     run: Invocation, tree: ConfSection, generic: Mapping[str, str], net: Mapping[str, str], heuristics: Sequence[str]
 ) -> None:
     if any(word != "mode=off" for word in heuristics):
-        raise Unsupported("heuristics of a quorum device")
+        raise Unsupported("quorum device heuristics")
     check_options(run, "quorum device model", {name: value for name, value in net.items() if value})
     check_options(run, "quorum device", generic, empty=True)
     for name in ("algorithm", "host"):

@@ -215,9 +215,7 @@ def _split_rule(run: Invocation, words: list[str]) -> list[str]:
 
 def _check_schema(cib: Cib, words: list[str]) -> None:
     if get_schema_version(cib) < (3, 5) and "integer" in words:
-        raise Unsupported(
-            "pcs: a comparison of integers in a CIB of an older schema, which a real pcs brings up to date"
-        )
+        raise Unsupported("pcs: a comparison of integers in a CIB of an older schema, which the real pcs would upgrade")
 
 
 def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, str], words: list[str]) -> Element:

@@ -126,7 +126,7 @@ def _add_set(
     cib: Cib, section: str, pairs: dict[str, str], options: dict[str, str], rule: RuleNode | None = None
 ) -> Cib:
     if rule is not None and _has_legacy_schema(cib):
-        raise Unsupported("pcs: a rule of defaults in a CIB of an older schema, which a real pcs brings up to date")
+        raise Unsupported("pcs: a rule of defaults in a CIB of an older schema, which the real pcs would upgrade")
     if cib.configuration.first(section) is None:
         cib = cib.with_section(Element(section))
     holder, used = cib.section(section), collect_used_ids(cib)
