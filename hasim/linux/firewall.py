@@ -195,7 +195,7 @@ def enforce_rules(stage: MutableWorld, node: str, settings: ZoneSettings) -> str
     machine = stage.machines[node]
     if not machine.files.is_file(OPEN_MARKER):
         return ""
-    notice = f"hasim: firewalld on {node} has filtered nothing so far and enforces its rules from now on"
+    notice = f"hasim: firewalld on {node} was not filtering traffic until now and has started to enforce its rules"
     if machine.is_active("corosync.service") and _would_block(stage, node, settings, f"{COROSYNC_PORT}/udp"):
         notice += f"; they block the running cluster until you run: {ALLOW_CLUSTER}"
     stage.machines[node] = machine.without_file(OPEN_MARKER)

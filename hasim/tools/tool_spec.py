@@ -21,13 +21,13 @@ from hasim.tools.version import build_version_element, format_version
 from hasim.tools.xml_output import render_xml_result
 
 _USAGE = 64
-VERSION = Option("version", "$", "version", help="say which version this is")
-VERBOSE = Option("verbose", "V", "verbose", help="more words of the real tool's log, which is not here", idle=True)
-QUIET = Option("quiet", "q", "quiet", help="fewer words")
-HELP = Option("help", "?", "help", help="show this text", more=("help-all",))
+VERSION = Option("version", "$", "version", help="show the version")
+VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", idle=True)
+QUIET = Option("quiet", "q", "quiet", help="print less output")
+HELP = Option("help", "?", "help", help="show this help", more=("help-all",))
 FORMAT = (
-    Option("output-as", "", "output-as", OptionArity.VALUE, help="text or xml"),
-    Option("output-to", "", "output-to", OptionArity.VALUE, help="name of a file for the output, - for the screen"),
+    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: text or xml"),
+    Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
     Option("text-fancy", "", "text-fancy", help="text with additional colors", modelled=False),
 )
 """The options for formatted output that many tools have in common."""

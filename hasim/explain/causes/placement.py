@@ -51,7 +51,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     """Describe what happens to the first resource of a restart chain; "" if it is unknown."""
     if row.reason:
-        return describe_reason(row.reason, lang)
+        return translate("here.reason", lang, reason=describe_reason(row.reason, lang))
     leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
     if leaf is None:
         return ""
@@ -63,7 +63,7 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     if is_on_several(leaf):
         return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
     if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
-        return translate("reason.unfinished-migration", lang)
+        return translate("here.reason", lang, reason=translate("reason.unfinished-migration", lang))
     fields = {"resource": row.resource, "before": row.origin, "node": row.destination}
     if row.verb == "Start":
         return translate("restarts.start", lang, **fields)
@@ -174,7 +174,7 @@ def _explain_other_change(
         else:
             reasons = []
         situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "here.unexplained"))
-        fallback = describe_reason(row.reason, lang) if row.reason else translate(key, lang)
+        fallback = _explain_root(search, row, lang) if row.reason else translate(key, lang)
         return situation, [row.origin or row.destination], reasons or [fallback]
     nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
     if nodes:

@@ -50,7 +50,5 @@ def format_paste_hint(text: str, *, has_failed: bool) -> str:
         return f"hasim: '{prompt[1]}' looks like a prompt; {advice}\n"
     command = _LITERAL.sub("", text.partition("<<")[0])
     if found := next((char for char in command if char in _LOOKALIKES), ""):
-        return (
-            f"hasim: the line has the character '{found}' (U+{ord(found):04X}); replace it with {_LOOKALIKES[found]}\n"
-        )
+        return f"hasim: the line contains '{found}' (U+{ord(found):04X}); replace it with {_LOOKALIKES[found]}\n"
     return ""

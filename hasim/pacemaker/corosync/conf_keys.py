@@ -1,7 +1,7 @@
 """All known keys of corosync.conf, and what each does in a simulated cluster.
 
 A key is *honoured* if hasim implements it, and *harmless* if it has no visible effect on membership, quorum or logs. A
-key is *refused* if some of its values change behaviour that hasim does not simulate; Corosync does not start with these.
+key is *refused* if some of its values change behavior that hasim does not simulate; Corosync does not start with these.
 Keys and sections that are not listed are ignored, as Corosync itself does. See corosync.conf(5) and votequorum(5).
 """
 

@@ -170,7 +170,7 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
         raise CibError(
             f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "
-            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); increase SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
+            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
         )
     if conf.links > options.links:
         raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")

@@ -79,7 +79,7 @@ class _CommandLoop:
         elif shell.shadow == shadow and self._copy_settings() != settings:
             self.settings += [" ".join([*path, line]), *answers]
         elif not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
-            terminal.notices += [*terminal.screen, f"hasim: dropped an uncommitted change: {line}\n"]
+            terminal.notices += [*terminal.screen, f"hasim: discarded an uncommitted change: {line}\n"]
 
     def _copy_settings(self) -> list[dict[str, object]]:
         return [dict(getattr(state, "__dict__", {})) for state in (self.shell.scratch_status, self.shell.report)]

@@ -14,15 +14,15 @@ from hasim.tools.options import Option, OptionArity, UsageError, make_unsupporte
 from hasim.tools.shadow_cib import list_shadow_names
 
 OPTIONS = [
-    Option("file", "f", "file", OptionArity.VALUE, "read lines from a file, - for standard input"),
-    Option("cib", "c", "cib", OptionArity.VALUE, "begin with a shadow configuration"),
-    Option("display", "D", "display", OptionArity.VALUE, "how to mark output: plain, color"),
-    Option("force", "F", "force", help="do what else would be asked about"),
+    Option("file", "f", "file", OptionArity.VALUE, "read commands from a file (- for standard input)"),
+    Option("cib", "c", "cib", OptionArity.VALUE, "start with a shadow configuration"),
+    Option("display", "D", "display", OptionArity.VALUE, "output style: plain or color"),
+    Option("force", "F", "force", help="proceed without asking for confirmation"),
     Option("no", "n", "no", help="answer no to every question"),
-    Option("wait", "w", "wait", help="wait after each line until the cluster is idle"),
+    Option("wait", "w", "wait", help="wait for the cluster to become idle after each command"),
     Option("opt", "o", "opt", OptionArity.VALUE, "set a preference: SECTION.NAME=VALUE"),
     Option("help", "h", "help", help="show this help"),
-    Option("version", "", "version", help="tell the version"),
+    Option("version", "", "version", help="show the version"),
     *make_unsupported_options("d", "debug", "H=", "history=", "R", "regression-tests", "scriptdir=", "X="),
 ]
 _VERSIONS = {Dialect.V1_1: "crm 2.1.9-1 (Build unknown)", Dialect.V2_1: "crm 4.4.0", Dialect.V3_0: "crm 4.6.0"}

@@ -18,22 +18,24 @@ from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec
 _VALUE = OptionArity.VALUE
 _OPTIONS = (
     Option("name", "n", "name", _VALUE, help="attribute name", more=("attr-name",)),
-    Option("pattern", "P", "pattern", _VALUE, help="all attributes whose names match (with -N and -l reboot)"),
-    Option("query", "G", "query", help="ask for the value", more=("get-value",)),
+    Option("pattern", "P", "pattern", _VALUE, help="select all attributes whose names match (with -N and -l reboot)"),
+    Option("query", "G", "query", help="show the value", more=("get-value",)),
     Option("update", "v", "update", _VALUE, help="set the value", more=("attr-value",)),
     Option("delete", "D", "delete", help="delete the attribute", more=("delete-attr",)),
-    Option("node", "N", "node", _VALUE, help="node whose attribute is meant"),
-    Option("node", "U", "node-uname", _VALUE, help="the same (older spelling)"),
-    Option("type", "t", "type", _VALUE, help="crm_config, nodes, status, rsc_defaults, op_defaults, tickets"),
-    Option("lifetime", "l", "lifetime", _VALUE, help="forever or reboot"),
-    Option("default", "d", "default", _VALUE, help="value to show for one that is not set"),
-    Option("utilization", "z", "utilization", help="a utilization attribute"),
-    Option("set-name", "s", "set-name", _VALUE, help="id of the attribute set"),
-    Option("id", "i", "id", _VALUE, help="id of the attribute", more=("attr-id",)),
-    Option("quiet", "q", "quiet", help="the value only", old=("Quiet",)),
-    Option("quiet", "Q", "", help="the value only"),
+    Option("node", "N", "node", _VALUE, help="node that the attribute belongs to"),
+    Option("node", "U", "node-uname", _VALUE, help="node that the attribute belongs to (legacy option)"),
+    Option(
+        "type", "t", "type", _VALUE, help="section: crm_config, nodes, status, rsc_defaults, op_defaults, or tickets"
+    ),
+    Option("lifetime", "l", "lifetime", _VALUE, help="lifetime: forever or reboot"),
+    Option("default", "d", "default", _VALUE, help="value to show if the attribute is not set"),
+    Option("utilization", "z", "utilization", help="use a utilization attribute"),
+    Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
+    Option("id", "i", "id", _VALUE, help="ID of the attribute", more=("attr-id",)),
+    Option("quiet", "q", "quiet", help="print only the value", old=("Quiet",)),
+    Option("quiet", "Q", "", help="print only the value"),
     Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", idle=True),
-    Option("promotion", "p", "promotion", OptionArity.MAYBE, help="the promotion score of this resource"),
+    Option("promotion", "p", "promotion", OptionArity.MAYBE, help="use the promotion score of this resource"),
     *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
 )
 TOOL = ToolSpec("crm_attribute", "Query and set node attributes and cluster properties.", _OPTIONS)

@@ -16,10 +16,10 @@ TOOL = ToolSpec(
     "Look up the meaning of an error code.",
     (
         *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
-        Option("name", "n", "name", help="say also the name that the source code uses"),
-        Option("list", "l", "list", help="list all numbers"),
-        Option("exit", "X", "exit", help="the numbers are exit statuses"),
-        Option("rc", "r", "rc", help="the numbers are results of functions"),
+        Option("name", "n", "name", help="also show the name of the constant"),
+        Option("list", "l", "list", help="list all codes"),
+        Option("exit", "X", "exit", help="interpret the codes as exit statuses"),
+        Option("rc", "r", "rc", help="interpret the codes as function return codes"),
     ),
 )
 _NO_NUMBER = -(2**31)

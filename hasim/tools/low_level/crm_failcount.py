@@ -19,13 +19,15 @@ TOOL = ToolSpec(
     "Query and clear fail counts.",
     (
         Option("query", "G", "query", help="show the fail count"),
-        Option("delete", "D", "delete", help="forget the failures"),
+        Option("delete", "D", "delete", help="clear the fail count"),
         Option("resource", "r", "resource", OptionArity.VALUE, help="resource name"),
         Option("node", "N", "node", OptionArity.VALUE, help="node name"),
-        Option("operation", "n", "operation", OptionArity.VALUE, help="only this operation"),
-        Option("interval", "I", "interval", OptionArity.VALUE, help="its interval"),
-        Option("update", "v", "update", OptionArity.VALUE, help="only 0, which is as --delete"),
-        Option("quieter", "Q", "", help="the value only"),
+        Option("operation", "n", "operation", OptionArity.VALUE, help="apply only to this operation"),
+        Option("interval", "I", "interval", OptionArity.VALUE, help="interval of that operation"),
+        Option(
+            "update", "v", "update", OptionArity.VALUE, help="set the fail count; only 0 is allowed (same as --delete)"
+        ),
+        Option("quieter", "Q", "", help="print only the value"),
         *(QUIET, VERBOSE, VERSION, HELP),
     ),
     parser_style=ParserStyle.SCRIPT,

@@ -18,9 +18,9 @@ TOOL = ToolSpec(
     (
         *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
         Option("check", "c", "check", help="check rules"),
-        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="use this configuration, - for standard input"),
-        Option("date", "d", "date", OptionArity.VALUE, help="check for this point in time"),
-        Option("rule", "r", "rule", OptionArity.VALUE, help="id of a rule; may be given several times"),
+        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="use this configuration (- for standard input)"),
+        Option("date", "d", "date", OptionArity.VALUE, help="evaluate the rules at this date and time"),
+        Option("rule", "r", "rule", OptionArity.VALUE, help="rule ID; repeatable"),
     ),
 )
 _OK, _EXPIRED, _EARLY, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3

@@ -18,16 +18,16 @@ from hasim.tools.low_level.verify_config import verify_configuration
 from hasim.tools.options import Option, OptionArity, ParsedArgs
 from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
-MORE_WORDS = replace(VERBOSE, help="show errors; twice: warnings, too", idle=False)
+MORE_WORDS = replace(VERBOSE, help="show errors; repeat to also show warnings", idle=False)
 TOOL = ToolSpec(
     "crm_verify",
     "Check a configuration for errors.",
     (
-        Option("live", "L", "live-check", help="check the running cluster's configuration, or that of CIB_file"),
+        Option("live", "L", "live-check", help="check the live CIB, or the file named by CIB_file"),
         Option("file", "x", "xml-file", OptionArity.VALUE, help="check a file"),
         Option("text", "X", "xml-text", OptionArity.VALUE, help="check this XML"),
-        Option("pipe", "p", "xml-pipe", help="check what comes from standard input"),
-        Option("save", "S", "save-xml", OptionArity.VALUE, help="write what was checked to a file"),
+        Option("pipe", "p", "xml-pipe", help="check the XML from standard input"),
+        Option("save", "S", "save-xml", OptionArity.VALUE, help="write the checked XML to a file"),
         *(MORE_WORDS, VERSION, HELP, *PLAIN_FORMAT),
     ),
     errors_apart=True,

@@ -16,12 +16,14 @@ TOOL = ToolSpec(
     "crmadmin",
     "Query the status of the cluster's controllers.",
     (
-        Option("dc", "D", "dc_lookup", help="the designated controller"),
-        Option("status", "S", "status", OptionArity.VALUE, help="the state of a node's controller"),
-        Option("nodes", "N", "nodes", OptionArity.MAYBE, help="all nodes, or those of a kind"),
-        Option("pacemakerd", "P", "pacemakerd", help="the state of the local pacemakerd"),
-        Option("timeout", "t", "timeout", OptionArity.VALUE, help="how long to wait; answers come at once", idle=True),
-        Option("bash", "B", "bash-export", help="with -N: as shell commands"),
+        Option("dc", "D", "dc_lookup", help="show the Designated Controller (DC)"),
+        Option("status", "S", "status", OptionArity.VALUE, help="show the state of a node's controller"),
+        Option("nodes", "N", "nodes", OptionArity.MAYBE, help="list all nodes, or the nodes of one type"),
+        Option("pacemakerd", "P", "pacemakerd", help="show the state of the local pacemakerd"),
+        Option(
+            "timeout", "t", "timeout", OptionArity.VALUE, help="time to wait (hasim responds immediately)", idle=True
+        ),
+        Option("bash", "B", "bash-export", help="print shell export commands (with -N)"),
         *(QUIET, VERBOSE, VERSION, HELP, *FORMAT),
         *make_unsupported_options("i=", "ipc-name="),
     ),

@@ -21,34 +21,50 @@ TOOL = ToolSpec(
     "stonith_admin",
     "Manage fence devices and fence nodes.",
     (
-        Option("list", "l", "list", OptionArity.VALUE, help="the devices that can fence this host"),
-        Option("list-registered", "L", "list-registered", help="all devices that are registered here"),
-        Option("list-installed", "I", "list-installed", help="all agents that are installed"),
-        Option("list-targets", "s", "list-targets", OptionArity.VALUE, help="whom this device says that it can fence"),
-        Option("query", "Q", "query", OptionArity.VALUE, help="whether this device works"),
+        Option("list", "l", "list", OptionArity.VALUE, help="list the devices that can fence this host"),
+        Option("list-registered", "L", "list-registered", help="list the registered devices"),
+        Option("list-installed", "I", "list-installed", help="list the installed fence agents"),
+        Option(
+            "list-targets", "s", "list-targets", OptionArity.VALUE, help="list the hosts that this device can fence"
+        ),
+        Option("query", "Q", "query", OptionArity.VALUE, help="check whether this device works"),
         Option(
             "history",
             "H",
             "history",
             OptionArity.VALUE,
-            help="the last success against this host ('*': any), -V: everything",
+            help="show the last successful fencing of this host ('*' for any); -V shows all",
         ),
-        Option("last", "h", "last", OptionArity.VALUE, help="when this host was last fenced"),
-        Option("fence", "F", "fence", OptionArity.VALUE, help="switch this host off"),
-        Option("unfence", "U", "unfence", OptionArity.VALUE, help="switch this host on"),
-        Option("reboot", "B", "reboot", OptionArity.VALUE, help="switch this host off and on"),
-        Option("confirm", "C", "confirm", OptionArity.VALUE, help="this host is down, on a person's word"),
-        Option("cleanup", "c", "cleanup", help="with --history: forget it"),
-        Option("timeout", "t", "timeout", OptionArity.VALUE, help="seconds that it may take (120)"),
-        Option("delay", "y", "delay", OptionArity.VALUE, help="seconds to wait before; -1: no delays at all"),
-        Option("tolerance", "", "tolerance", OptionArity.VALUE, help="enough if it succeeded within so many seconds"),
-        Option("tag", "T", "tag", OptionArity.VALUE, help="a name for whoever asks"),
-        *(replace(QUIET, idle=True), replace(VERBOSE, help="the whole history", idle=False), VERSION, HELP),
-        Option("broadcast", "b", "broadcast", help="with --history: gather it from all nodes first", idle=True),
-        Option("as-node-id", "n", "as-node-id", help="with --last: the host is given by its id"),
-        Option("metadata", "M", "metadata", help="tells of a missing agent; what agents say themselves is refused"),
-        Option("validate", "K", "validate", help="tells of a missing agent; what agents say themselves is refused"),
-        Option("agent", "a", "agent", OptionArity.VALUE, help="the agent, with -M -K"),
+        Option("last", "h", "last", OptionArity.VALUE, help="show when this host was last fenced"),
+        Option("fence", "F", "fence", OptionArity.VALUE, help="power off this host"),
+        Option("unfence", "U", "unfence", OptionArity.VALUE, help="unfence this host"),
+        Option("reboot", "B", "reboot", OptionArity.VALUE, help="reboot this host"),
+        Option("confirm", "C", "confirm", OptionArity.VALUE, help="confirm manually that this host is down"),
+        Option("cleanup", "c", "cleanup", help="clear the history (with --history)"),
+        Option("timeout", "t", "timeout", OptionArity.VALUE, help="timeout in seconds (default: 120)"),
+        Option(
+            "delay", "y", "delay", OptionArity.VALUE, help="delay in seconds before fencing; -1 disables all delays"
+        ),
+        Option(
+            "tolerance",
+            "",
+            "tolerance",
+            OptionArity.VALUE,
+            help="skip fencing if it succeeded within this many seconds",
+        ),
+        Option("tag", "T", "tag", OptionArity.VALUE, help="name that identifies the client"),
+        *(replace(QUIET, idle=True), replace(VERBOSE, help="show the full history", idle=False), VERSION, HELP),
+        Option(
+            "broadcast", "b", "broadcast", help="collect the history from all nodes first (with --history)", idle=True
+        ),
+        Option("as-node-id", "n", "as-node-id", help="specify the host by its node ID (with --last)"),
+        Option(
+            "metadata", "M", "metadata", help="report a missing agent; the metadata of real agents is not simulated"
+        ),
+        Option(
+            "validate", "K", "validate", help="report a missing agent; the metadata of real agents is not simulated"
+        ),
+        Option("agent", "a", "agent", OptionArity.VALUE, help="fence agent (with -M or -K)"),
         *FORMAT,
         *make_unsupported_options("html-cgi", "html-stylesheet=", "html-title="),
         *make_unsupported_options(

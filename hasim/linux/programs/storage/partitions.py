@@ -214,7 +214,7 @@ def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
     editor.add_sectors(1, "", "")
     editor.write()
     context.err(
-        f"hasim: {editor.program} cannot ask here, so {editor.disk} got one partition that fills it;"
+        f"hasim: {editor.program} cannot prompt in a cell, so it created one partition that fills {editor.disk};"
         " for another layout, use fdisk in the Terminal tab, or parted -s\n"
     )
     return 0

@@ -173,7 +173,7 @@ def find_placeholder_port(machine: Machine, unit: str) -> int:
 def describe_placeholder(machine: Machine, unit: str) -> str:
     """Return the line to print when a unit whose program only listens is started; "" for any other unit."""
     port = find_placeholder_port(machine, unit)
-    return f"hasim: {unit} is a placeholder that only listens on port {port} and answers nothing\n" if port else ""
+    return f"hasim: {unit} is a placeholder that listens on port {port} but does not answer requests\n" if port else ""
 
 
 def find_mysqld(machine: Machine) -> str:

@@ -20,7 +20,7 @@ from hasim.tools.crm.shell import CrmShell
 from hasim.tools.options import Option, OptionArity, make_unsupported_options
 
 _VALUE = OptionArity.VALUE
-INTERFACE = Option("interface", "i", "interface", _VALUE, "interface or address for Corosync; twice for two rings")
+INTERFACE = Option("interface", "i", "interface", _VALUE, "interface or address for Corosync; repeat for a second ring")
 WATCHDOG = Option("watchdog", "w", "watchdog", _VALUE, "watchdog device or driver")
 SSH_OPTIONS = (
     Option("no-overwrite-sshkey", "", "no-overwrite-sshkey", help="keep an existing SSH key", idle=True),
@@ -29,7 +29,7 @@ SSH_OPTIONS = (
 _OPTIONS = (
     *(*COMMON_OPTIONS, INTERFACE, WATCHDOG, *SSH_OPTIONS),
     Option("name", "n", "name", _VALUE, "cluster name (default: hacluster)"),
-    Option("node", "N", "node", _VALUE, "further node to join; repeatable", more=("nodes",)),
+    Option("node", "N", "node", _VALUE, "additional node to join; repeatable", more=("nodes",)),
     Option("skip-csync2", "x", "skip-csync2-sync", help="skip the first csync2 run", idle=True),
     Option("unicast", "u", "unicast", help="use unicast (default)"),
     Option("multicast", "U", "multicast", help="use multicast"),
@@ -37,8 +37,8 @@ _OPTIONS = (
     Option("admin-ip", "A", "admin-ip", _VALUE, "virtual IP address for administration"),
     Option("sbd-device", "s", "sbd-device", _VALUE, "shared disk for SBD; up to three"),
     Option("enable-sbd", "S", "enable-sbd", help="use diskless SBD"),
-    Option("qnetd-hostname", "", "qnetd-hostname", _VALUE, "host of the quorum device's server"),
-    Option("qdevice-port", "", "qdevice-port", _VALUE, "its TCP port (default: 5403)"),
+    Option("qnetd-hostname", "", "qnetd-hostname", _VALUE, "host that runs the quorum device server"),
+    Option("qdevice-port", "", "qdevice-port", _VALUE, "TCP port of that server (default: 5403)"),
     Option("qdevice-algo", "", "qdevice-algo", _VALUE, "ffsplit (default) or lms"),
     Option("qdevice-tie-breaker", "", "qdevice-tie-breaker", _VALUE, "lowest (default), highest or a node ID"),
     Option("qdevice-tls", "", "qdevice-tls", _VALUE, "on (default), off or required"),

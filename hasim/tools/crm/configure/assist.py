@@ -23,7 +23,7 @@ def _make_unused_id(draft: DraftCib, prefix: str) -> str:
 
 @LEVEL.command("template", "[primitives ...]")
 def create_template(shell: CrmShell, arguments: list[str]) -> bool:
-    """make a template that primitives of one agent share: template PRIMITIVE..."""
+    """create a template shared by primitives with the same agent: template PRIMITIVE..."""
     if not arguments:
         raise CommandError("Expected at least one primitive argument")
     draft = shell.require_draft()
@@ -60,7 +60,7 @@ def _apply_template(primitive: Element, name: str) -> Element:
 
 @LEVEL.command("weak-bond", "[nodes ...]", aliases=("weak_bond",))
 def create_weak_bond(shell: CrmShell, arguments: list[str]) -> None:
-    """keep primitives on one node without an order of importance among them: weak-bond PRIMITIVE PRIMITIVE..."""
+    """keep primitives on the same node without making them depend on each other: weak-bond PRIMITIVE PRIMITIVE..."""
     if len(arguments) < 2:
         raise CommandError("Need at least two arguments")
     draft = shell.require_draft()

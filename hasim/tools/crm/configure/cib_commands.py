@@ -14,7 +14,7 @@ from hasim.tools.crmsh.validation import expand_template
 
 @LEVEL.command("schema", "[schema_st]")
 def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
-    """tell or change the schema"""
+    """show or change the schema"""
     draft = shell.require_draft()
     name = draft.cib.root.get("validate-with") or ""
     if not arguments:
@@ -40,7 +40,7 @@ def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("upgrade", "[force]")
 def upgrade(shell: CrmShell, arguments: list[str]) -> bool:
-    """bring an old configuration to the newest schema"""
+    """upgrade the configuration to the latest schema"""
     if arguments and arguments[0] != "force":
         raise CommandError("Expected 'force' or no argument")
     if not arguments and not shell.preferences.force:
@@ -69,7 +69,7 @@ def simulate(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("graph", "[args ...]")
 def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
-    """draw the configuration for Graphviz: graph dot FILE"""
+    """export the configuration as a Graphviz graph: graph dot FILE"""
     kind, *file = arguments or ["dot"]
     if kind == "exportsettings":
         raise Unsupported("crm configure graph exportsettings")
@@ -94,7 +94,7 @@ def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("validate-all", "rsc", aliases=("validate_all",))
 def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """let a primitive's agent look at its parameters"""
+    """have a primitive's agent validate its parameters"""
     name = arguments[0]
     draft = shell.require_draft()
     item = draft.inventory.find(name)
@@ -110,7 +110,7 @@ def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("rsctest", "[args ...]")
 def test_resources(shell: CrmShell, arguments: list[str]) -> bool:
-    """start and stop resources on nodes by hand, to see whether they work"""
+    """test resources by starting and stopping them outside the cluster's control"""
     inventory = shell.require_draft().inventory
     missing = [argument for argument in arguments if inventory.find(argument) is None]
     for name in missing:

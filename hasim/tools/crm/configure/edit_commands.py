@@ -168,7 +168,7 @@ def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Ele
 
 @LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
 def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
-    """give the operations of primitives the timeouts that their agents advise"""
+    """set the operation timeouts of primitives to the values that their agents recommend"""
     draft = shell.require_draft()
     messages = DiagnosticList()
     results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
@@ -178,7 +178,7 @@ def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("filter", "filterprog [args ...]")
 def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
-    """pass statements through a program and take what comes out: filter PROGRAM [ID...]"""
+    """edit statements by piping them through a program: filter PROGRAM [ID...]"""
     program, *chosen = arguments
     draft = shell.require_draft()
     text, succeeded = selection.format_selection(shell, draft, chosen, ())

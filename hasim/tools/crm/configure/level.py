@@ -19,40 +19,38 @@ LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=
 
 _PAIRS = "NAME=VALUE..."
 _OBJECTS: dict[str, str] = {
-    "node": f"a node and its attributes: node NAME[:TYPE] [attributes {_PAIRS}] [utilization {_PAIRS}]",
+    "node": f"define a node and its attributes: node NAME[:TYPE] [attributes {_PAIRS}] [utilization {_PAIRS}]",
     "primitive": (
-        "a resource: primitive ID {[CLASS:[PROVIDER:]]TYPE|@TEMPLATE} "
+        "define a resource: primitive ID {[CLASS:[PROVIDER:]]TYPE|@TEMPLATE} "
         f"[params {_PAIRS}] [meta {_PAIRS}] [utilization {_PAIRS}] [op ACTION {_PAIRS}]..."
     ),
     "bundle": (
-        f"a resource in containers: bundle ID docker {_PAIRS} [network {_PAIRS}] "
+        f"define a resource that runs in containers: bundle ID docker {_PAIRS} [network {_PAIRS}] "
         f"[storage storage-mapping {_PAIRS}] [primitive ID]"
     ),
-    "group": f"primitives that start one after the other on one node: group ID PRIMITIVE... [meta {_PAIRS}]",
-    "clone": f"a resource that runs on several nodes: clone ID RESOURCE [meta {_PAIRS}]",
-    "rsc_template": f"what primitives have in common: rsc_template ID AGENT [params {_PAIRS}] [op ...]",
+    "group": f"define a group of primitives that start in order on one node: group ID PRIMITIVE... [meta {_PAIRS}]",
+    "clone": f"define a resource that runs on several nodes: clone ID RESOURCE [meta {_PAIRS}]",
+    "rsc_template": f"define a template for primitives: rsc_template ID AGENT [params {_PAIRS}] [op ...]",
     "location": (
-        "which nodes a resource likes: location ID RESOURCE [role=ROLE] "
+        "define which nodes a resource prefers or avoids: location ID RESOURCE [role=ROLE] "
         "{SCORE: NODE | rule [$role=ROLE] [SCORE:] EXPRESSION [{and|or} EXPRESSION]...}"
     ),
-    "colocation": "resources on the same node, or never there: colocation ID SCORE: RESOURCE[:ROLE] WITH[:ROLE]",
-    "order": "what comes first: order ID [KIND:] FIRST[:ACTION] THEN[:ACTION]... [symmetrical=true|false]",
-    "rsc_ticket": "resources that need a ticket: rsc_ticket ID TICKET: RESOURCE[:ROLE]... [loss-policy=POLICY]",
-    "property": "options of the whole cluster: property [ID:] NAME=VALUE...",
-    "rsc_defaults": "meta-attributes of every resource that has none of its own: rsc_defaults NAME=VALUE...",
-    "op_defaults": "what holds for every operation: op_defaults NAME=VALUE...",
+    "colocation": "keep resources together or apart: colocation ID SCORE: RESOURCE[:ROLE] WITH[:ROLE]",
+    "order": "order resource actions: order ID [KIND:] FIRST[:ACTION] THEN[:ACTION]... [symmetrical=true|false]",
+    "rsc_ticket": "make resources depend on a ticket: rsc_ticket ID TICKET: RESOURCE[:ROLE]... [loss-policy=POLICY]",
+    "property": "set cluster properties: property [ID:] NAME=VALUE...",
+    "rsc_defaults": "set default meta-attributes for resources: rsc_defaults NAME=VALUE...",
+    "op_defaults": "set defaults for operations: op_defaults NAME=VALUE...",
     "fencing_topology": (
-        "which devices fence a node, and in which order: fencing_topology {NODE: DEVICE[,DEVICE]... ...}..."
+        "define which devices fence a node, and in which order: fencing_topology {NODE: DEVICE[,DEVICE]... ...}..."
     ),
-    "xml": "an object as it stands in the CIB: xml '<element .../>'",
-    "monitor": "a recurring check of a primitive: monitor PRIMITIVE[:ROLE] INTERVAL[:TIMEOUT]",
-    "user": "who may do what, before the schema 2.0: user NAME {role:ROLE | RIGHT WHAT}...",
-    "role": "what may be done: role ID {read|write|deny} {xpath:PATH|ref:ID|type:TAG [attr:NAME]|SHORTCUT} ...",
-    "acl_target": "the roles of a user: acl_target NAME ROLE...",
-    "tag": "a name for several resources: tag ID RESOURCE...",
-    "alert": (
-        f"a program that is told of events: alert ID PATH [select WHAT...] [attributes {_PAIRS}] [to RECIPIENT]..."
-    ),
+    "xml": "define an object in raw XML: xml '<element .../>'",
+    "monitor": "add a monitor operation to a primitive: monitor PRIMITIVE[:ROLE] INTERVAL[:TIMEOUT]",
+    "user": "define a user's access rights (before schema 2.0): user NAME {role:ROLE | RIGHT WHAT}...",
+    "role": "define an ACL role: role ID {read|write|deny} {xpath:PATH|ref:ID|type:TAG [attr:NAME]|SHORTCUT} ...",
+    "acl_target": "assign ACL roles to a user: acl_target NAME ROLE...",
+    "tag": "define a tag for several resources: tag ID RESOURCE...",
+    "alert": (f"define an alert agent: alert ID PATH [select WHAT...] [attributes {_PAIRS}] [to RECIPIENT]..."),
 }
 """The keywords that create an object, each with its help text."""
 _ALIASES = {"primitive": ("resource",), "colocation": ("collocation",)}
@@ -86,7 +84,7 @@ for _keyword, _help in _OBJECTS.items():
 
 @LEVEL.command("ms", "[args ...]", aliases=("master",))
 def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
-    """a promotable clone in the older form: ms ID RESOURCE [meta NAME=VALUE...]"""
+    """define a promotable clone (legacy syntax): ms ID RESOURCE [meta NAME=VALUE...]"""
     if not shell.context.dialect.has_crmsh_2:
         meta = " " if "meta" in arguments else " meta "
         shell.console.warning(f'"ms" is deprecated. Please use "clone {" ".join(arguments)}{meta}promotable=true"')
@@ -95,7 +93,7 @@ def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("show", "[args ...]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the configuration, or objects: ids, type:KIND, tag:TAG, related:ID, changed; `xml` first for XML"""
+    """show the configuration or selected objects: ids, type:KIND, tag:TAG, related:ID, changed; `xml` first for XML"""
     hidden = tuple(argument[len("obscure:") :] for argument in arguments if argument.startswith("obscure:")) or _HIDDEN
     words = [argument for argument in arguments if not argument.startswith("obscure:")]
     text, succeeded = selection.format_selection(shell, shell.require_draft(), words, hidden)
@@ -106,7 +104,7 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("save", "[args ...]")
 def save(shell: CrmShell, arguments: list[str]) -> bool:
-    """save the configuration, or objects, to a file: save [xml] [ID...] FILE"""
+    """save the configuration or selected objects to a file: save [xml] [ID...] FILE"""
     if not arguments:
         raise CommandError("Expected 1 argument (0 given)")
     text, succeeded = selection.format_selection(shell, shell.require_draft(), arguments[:-1], ())
@@ -179,7 +177,7 @@ def rename_object(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("erase", "[nodes]")
 def erase_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """delete everything but the nodes, or the nodes"""
+    """delete everything except the nodes, or only the nodes"""
     draft = shell.require_draft()
     if not arguments:
         succeeded = erase(draft, force=shell.preferences.force)
@@ -194,7 +192,7 @@ def erase_all(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("get_property", "[args ...]", aliases=("get-property",))
 def get_property(shell: CrmShell, arguments: list[str]) -> bool:
-    """tell the value of properties, as it is or as -t|--true"""
+    """show property values; with -t|--true, show them as true or false"""
     truth = any(argument in ("-t", "--true") for argument in arguments)
     names = [argument for argument in arguments if argument not in ("-t", "--true")]
     inventory = shell.require_draft().inventory
@@ -223,7 +221,7 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("commit", "[arg0] [arg1]", waits=True)
 def commit(shell: CrmShell, arguments: list[str]) -> bool:
-    """store what was changed: commit [force] [replace]"""
+    """apply the pending changes: commit [force] [replace]"""
     for argument in arguments:
         if argument not in ("force", "replace"):
             shell.console.error(f"syntax parsing 'configure.commit {argument}'")
@@ -233,7 +231,7 @@ def commit(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("refresh")
 def refresh(shell: CrmShell, arguments: list[str]) -> bool:
-    """drop all changes and read the configuration again"""
+    """discard pending changes and reload the configuration"""
     asks = shell.is_interactive and shell.require_draft().has_changed
     if asks and not shell.confirm("All changes will be dropped. Do you want to proceed?"):
         return True

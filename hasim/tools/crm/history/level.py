@@ -31,7 +31,7 @@ def _print(shell: CrmShell, lines: list[LogLine]) -> None:
 
 @LEVEL.command("source", "[src]")
 def show_source(shell: CrmShell, arguments: list[str]) -> None:
-    """tell where the report comes from, which is the running cluster: source [live]"""
+    """show the source of the report, which is always the live cluster: source [live]"""
     if not arguments:
         shell.console.out("Current source: live")
     elif arguments[0] != "live":
@@ -40,7 +40,7 @@ def show_source(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("limit", "[from_time] [to_time]", aliases=("timeframe",))
 def set_limit(shell: CrmShell, arguments: list[str]) -> bool:
-    """look at a span of time only, without arguments the last hour: limit [FROM [TO]]"""
+    """limit the time range (by default to the last hour): limit [FROM [TO]]"""
     context, report = get_report(shell)
     times = []
     for text in arguments:
@@ -70,7 +70,7 @@ def refresh(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("detail", "detail_lvl")
 def set_detail(shell: CrmShell, arguments: list[str]) -> None:
-    """take more lines for events: detail {0|1}"""
+    """set the level of detail for events: detail {0|1}"""
     if arguments[0] not in ("0", "1"):
         raise CommandError(f"Expected '0' or '1' (was '{arguments[0]}')")
     get_report(shell)[1].detail = int(arguments[0])
@@ -78,13 +78,13 @@ def set_detail(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("setnodes", "[args ...]")
 def set_nodes(shell: CrmShell, arguments: list[str]) -> None:
-    """look at the logs of some nodes only: setnodes NODE..."""
+    """limit the logs to these nodes: setnodes NODE..."""
     get_report(shell)[1].nodes = tuple(arguments)
 
 
 @LEVEL.command("exclude", "[arg]")
 def exclude(shell: CrmShell, arguments: list[str]) -> bool:
-    """leave out lines that match; without an argument list the patterns: exclude [PATTERN|clear]"""
+    """hide matching lines, or list the patterns if there is no argument: exclude [PATTERN|clear]"""
     report, _ = collect_events(shell)
     if not arguments or not arguments[0]:
         shell.console.out("\n".join(report.excluded))
@@ -102,7 +102,7 @@ def exclude(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("info")
 def show_info(shell: CrmShell, arguments: list[str]) -> None:
-    """tell what the report is about"""
+    """show a summary of the report"""
     report, events = collect_events(shell)
     context, _ = get_report(shell)
     shown = report.list_transitions(events)
@@ -131,20 +131,20 @@ def show_events(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("resource", "[args ...]")
 def show_resource_events(shell: CrmShell, arguments: list[str]) -> None:
-    """show what was done with resources: resource [RESOURCE...]"""
+    """show resource events: resource [RESOURCE...]"""
     events = collect_events(shell)[1]
     _print(shell, events.select("resource", events.expand_names(arguments)))
 
 
 @LEVEL.command("node", "[args ...]")
 def show_node_events(shell: CrmShell, arguments: list[str]) -> None:
-    """show what happened to nodes: node [NODE...]"""
+    """show node events: node [NODE...]"""
     _print(shell, collect_events(shell)[1].select("node", arguments))
 
 
 @LEVEL.command("log", "[args ...]")
 def show_log(shell: CrmShell, arguments: list[str]) -> None:
-    """show the logs of all nodes, also where some are named, as crmsh 4.4.1 does: log"""
+    """show the logs of all nodes (node arguments are ignored, as in crmsh 4.4.1): log"""
     _print(shell, collect_events(shell)[1].log)
 
 
@@ -155,6 +155,6 @@ def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
 for _name, _usage, _help in (
     ("graph", "t [args ...]", "draw the configuration at a transition"),
     ("wdiff", "t1 t2 [args ...]", "compare two transitions word by word"),
-    ("session", "[subcmd] [name]", "keep what is being looked at"),
+    ("session", "[subcmd] [name]", "manage history sessions"),
 ):
     LEVEL.command(_name, _usage, help=_help, modelled=False)(_do_nothing)

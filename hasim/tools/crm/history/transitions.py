@@ -80,7 +80,7 @@ def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("peinputs", "[args ...]")
 def list_inputs(shell: CrmShell, arguments: list[str]) -> bool:
-    """list the scheduler's inputs, with v who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
+    """list the scheduler inputs; v shows who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
     report, events = state.collect_events(shell)
     known = report.list_transitions(events)
     words = list(arguments)
@@ -121,7 +121,7 @@ def _format_details(shell: CrmShell, transition: LoggedTransition) -> str:
 
 @LEVEL.command("transition", "[args ...]")
 def show_transition(shell: CrmShell, arguments: list[str]) -> bool:
-    """decide again on an input and show its events: transition [log|tags|save] [NUMBER|INDEX|FILE] [scores]"""
+    """rerun the scheduler on an input and show its events: transition [log|tags|save] [NUMBER|INDEX|FILE] [scores]"""
     words = list(arguments)
     verb = words.pop(0) if words and words[0] in ("showdot", "log", "save", "tags") else "show"
     options: list[str] = []
@@ -229,7 +229,7 @@ def _wants_status(shell: CrmShell, arguments: list[str]) -> bool | None:
 
 @LEVEL.command("show", "t [args ...]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the configuration or the status that a transition began with: show {NUMBER|INDEX|FILE|live} [status]"""
+    """show the configuration or status at the start of a transition: show {NUMBER|INDEX|FILE|live} [status]"""
     status = _wants_status(shell, arguments[1:])
     text = None if status is None else _render(shell, arguments[0], status, broken=True)
     shell.console.page(text or "")
@@ -238,7 +238,7 @@ def show(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("diff", "t1 t2 [args ...]")
 def diff(shell: CrmShell, arguments: list[str]) -> bool:
-    """compare what two transitions began with: diff {NUMBER|INDEX|FILE|live} {NUMBER|INDEX|FILE|live} [status]"""
+    """compare the inputs of two transitions: diff {NUMBER|INDEX|FILE|live} {NUMBER|INDEX|FILE|live} [status]"""
     status = _wants_status(shell, arguments[2:])
     if status is None:
         return False

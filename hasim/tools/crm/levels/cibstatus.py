@@ -57,7 +57,7 @@ def _read(shell: CrmShell, source: str) -> Cib | None:
 
 @LEVEL.command("load", "org")
 def load(shell: CrmShell, arguments: list[str]) -> bool:
-    """take the status from elsewhere: load {FILE|shadow:SHADOW|live}"""
+    """load the status from another source: load {FILE|shadow:SHADOW|live}"""
     cib = _read(shell, arguments[0])
     if cib is None or cib.root.first("status") is None:
         shell.console.error("the cib contains no status")
@@ -88,14 +88,14 @@ def save(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("origin")
 def show_origin(shell: CrmShell, arguments: list[str]) -> None:
-    """tell where the status came from"""
+    """show the source of the status"""
     state = shell.scratch_status
     shell.console.out(state.origin + (" (modified)" if state.changes else ""))
 
 
 @LEVEL.command("show", "[changed]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the status section, or what was changed in it"""
+    """show the status section or the changes to it"""
     if arguments and arguments[0] != "changed":
         raise CommandError(f"Expected 'changed', got '{arguments[0]}'")
     if arguments:
@@ -124,7 +124,7 @@ def _inject(shell: CrmShell, name: str, description: str, *options: str) -> bool
 
 @LEVEL.command("quorum", "opt")
 def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
-    """give or take quorum: quorum {yes|no}"""
+    """set whether there is quorum: quorum {yes|no}"""
     word = arguments[0].lower()
     if word not in (*_TRUE, *_FALSE):
         raise CommandError(f"{arguments[0]}: bad boolean option")
@@ -134,7 +134,7 @@ def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("node", "node state")
 def set_node_state(shell: CrmShell, arguments: list[str]) -> bool:
-    """change the state of a node, which is named by its id: node ID {online|offline|unclean}"""
+    """change the state of the node with this ID: node ID {online|offline|unclean}"""
     name, wanted = arguments
     cib = _get_scratch_status(shell).cib
     if wanted not in _NODE_STATES:
@@ -202,5 +202,5 @@ LEVEL.command("run", "[args ...]", help="show what the cluster would do: run [no
     _run_simulation("-R")
 )
 LEVEL.command(
-    "simulate", "[args ...]", help="show what the cluster would do, and what would come of it: simulate [scores]"
+    "simulate", "[args ...]", help="show what the cluster would do and the resulting status: simulate [scores]"
 )(_run_simulation("-S"))

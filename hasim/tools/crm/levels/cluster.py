@@ -32,9 +32,9 @@ LEVEL.command("health", "[args ...]")(check_health)
 
 _DONE = {"start": "started", "stop": "stopped", "enable": "enabled", "disable": "disabled", "restart": "restarted"}
 _UNSUPPORTED_COMMANDS = {
-    "geo_init": "make a cluster of clusters",
-    "geo_init_arbitrator": "set up the arbitrator of a cluster of clusters",
-    "geo_join": "join a cluster of clusters",
+    "geo_init": "set up a geo cluster",
+    "geo_init_arbitrator": "set up the arbitrator of a geo cluster",
+    "geo_join": "join a geo cluster",
 }
 
 
@@ -129,7 +129,7 @@ for _action in _DONE:
 
 @LEVEL.command("wait_for_startup", "[timeout]")
 def wait_for_startup(shell: CrmShell, arguments: list[str]) -> None:
-    """wait until the cluster answers, 10 seconds or as many as are said"""
+    """wait until the cluster responds (default timeout of 10 seconds)"""
     text = arguments[0] if arguments else "10"
     if not text.isdecimal():
         raise CommandError(f"{text}: invalid timeout")

@@ -20,7 +20,7 @@ def add_common_commands(level: CommandLevel, *, is_root: bool) -> None:
 
 
 def show_help(shell: CrmShell, arguments: list[str]) -> None:
-    """tell what commands do: help [LEVEL|COMMAND] [COMMAND]"""
+    """show help for a level or command: help [LEVEL|COMMAND] [COMMAND]"""
     level = shell.level
     for place, word in enumerate(arguments):
         entry = level.find(word, old=True) or shell.stack[0].find(word, old=True)
@@ -51,7 +51,7 @@ def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
     if command.waits:
         lines += ["", "With `crm -w` it returns when the cluster is idle again."]
     if not command.modelled:
-        lines += ["", "hasim knows this command and does not carry it out."]
+        lines += ["", "This command is not simulated by hasim."]
     return "\n".join(lines) + "\n"
 
 
@@ -73,7 +73,7 @@ def format_level_help(level: CommandLevel) -> str:
 
 
 def list_names(shell: CrmShell, arguments: list[str]) -> None:
-    """list the levels and commands here"""
+    """list the levels and commands at this level"""
     here = [".."] if len(shell.stack) > 1 else []
     names = sorted([*here, *shell.level.levels, *shell.level.commands])
     width = max([_WIDTH, *map(len, names)]) + 2
@@ -83,12 +83,12 @@ def list_names(shell: CrmShell, arguments: list[str]) -> None:
 
 
 def quit_shell(shell: CrmShell, arguments: list[str]) -> None:
-    """leave crm; what was changed is committed"""
+    """exit crm and commit any changes"""
     raise QuitShell(shell.leave())
 
 
 def go_up(shell: CrmShell, arguments: list[str]) -> bool:
-    """go to the level above"""
+    """go up one level"""
     return shell.go_up()
 
 

@@ -188,7 +188,7 @@ def show(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("status", "[status_type]")
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the state of the links (ring), of the quorum (quorum), or of the quorum device (qdevice, qnetd)"""
+    """show the state of the links (ring), quorum (quorum), or the quorum device (qdevice, qnetd)"""
     if shell.capture("systemctl", "is-active", "corosync.service")[0] != 0:
         shell.console.error("corosync.service is not running!")
         return False
@@ -233,13 +233,13 @@ def _print_nodes(shell: CrmShell) -> None:
 
 @LEVEL.command("reload")
 def reload(shell: CrmShell, arguments: list[str]) -> bool:
-    """have Corosync read its configuration again, on all nodes"""
+    """reload the Corosync configuration on all nodes"""
     return shell.run_program("corosync-cfgtool", "-R") == 0
 
 
 @LEVEL.command("get", "path")
 def get(shell: CrmShell, arguments: list[str]) -> None:
-    """tell the values of a setting: get totem.token"""
+    """show the values of a setting: get totem.token"""
     for value in _read_conf(shell).get_all(arguments[0]):
         shell.console.out(value)
 
@@ -290,7 +290,7 @@ def _update_two_node(conf: CorosyncConf) -> None:
 
 @LEVEL.command("del-node", "name", aliases=("del_node",))
 def delete_node(shell: CrmShell, arguments: list[str]) -> None:
-    """take a node out of this node's file: del-node ADDRESS (with the transport udpu only)"""
+    """remove a node from this node's file: del-node ADDRESS (with the transport udpu only)"""
     conf = _read_conf(shell)
     if conf.get_all("totem.transport")[:1] != ["udpu"]:
         raise CommandError("Only support udpu transport now")

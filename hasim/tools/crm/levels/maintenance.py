@@ -26,17 +26,17 @@ def _register_switch(value: str) -> Function:
     return run
 
 
-LEVEL.command("on", "[resource]", help="leave a resource alone, or all of them: on [RESOURCE]")(
+LEVEL.command("on", "[resource]", help="enable maintenance mode for a resource or the cluster: on [RESOURCE]")(
     _register_switch("true")
 )
-LEVEL.command("off", "[resource]", help="look after a resource again, or after all: off [RESOURCE]")(
+LEVEL.command("off", "[resource]", help="disable maintenance mode for a resource or the cluster: off [RESOURCE]")(
     _register_switch("false")
 )
 
 
 @LEVEL.command("action", "resource action [ssh]")
 def run_action(shell: CrmShell, arguments: list[str]) -> bool:
-    """run an agent's action by hand while its resource is in maintenance: action RESOURCE ACTION [ssh]"""
+    """run an agent action manually while its resource is in maintenance mode: action RESOURCE ACTION [ssh]"""
     from hasim.cib import Unsupported
     from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 

@@ -98,7 +98,7 @@ def _check_reachable(shell: CrmShell, name: str) -> str:
 
 @LEVEL.command("standby", "[args ...]", waits=True)
 def set_standby(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """let no resources run on a node: standby [--all|NODE...] [reboot|forever]"""
+    """put a node in standby: standby [--all|NODE...] [reboot|forever]"""
     words = list(arguments)
     lifetime = words.pop() if words and words[-1] in ("reboot", "forever") else "forever"
     if shell.context.dialect.has_crmsh_2:
@@ -115,7 +115,7 @@ def set_standby(shell: CrmShell, arguments: list[str]) -> bool | None:
 
 @LEVEL.command("online", "[args ...]", waits=True)
 def set_online(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """let resources run on a node again: online [--all|NODE...]"""
+    """take a node out of standby: online [--all|NODE...]"""
     if shell.context.dialect.has_crmsh_2:
         node = arguments[0] if arguments else shell.context.node
         if not _is_known(shell, node):
@@ -236,7 +236,7 @@ def _edit_sets(cib: Cib, section: str, id_: str, change: Callable[[Element], Ele
 
 @LEVEL.command("maintenance", "[node]", waits=True)
 def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
-    """leave a node's resources alone"""
+    """put a node in maintenance mode"""
     name = arguments[0] if arguments else shell.context.node
     if not validate_names(shell, name):
         return False
@@ -265,7 +265,7 @@ def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("ready", "[node]", waits=True)
 def set_ready(shell: CrmShell, arguments: list[str]) -> bool:
-    """look after a node's resources again"""
+    """take a node out of maintenance mode"""
     name = arguments[0] if arguments else shell.context.node
     if not validate_names(shell, name):
         return False
@@ -274,7 +274,7 @@ def set_ready(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("fence", "node", waits=True)
 def fence(shell: CrmShell, arguments: list[str]) -> bool:
-    """have a node fenced"""
+    """fence a node"""
     name = arguments[0]
     if not validate_names(shell, name):
         return False
@@ -289,7 +289,7 @@ def fence(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("clearstate", "[node]", waits=True)
 def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
-    """forget the state of a node that is down"""
+    """clear the state of a node that is down"""
     name = arguments[0] if arguments else shell.context.node
     question = f"Do you really want to drop state for node {name}?"
     if not validate_names(shell, name) or not (shell.preferences.force or shell.confirm(question)):
@@ -310,7 +310,7 @@ def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("delete", "node")
 def delete(shell: CrmShell, arguments: list[str]) -> bool:
-    """take a node out of the cluster for good"""
+    """remove a node from the cluster permanently"""
     name = arguments[0]
     if not validate_names(shell, name):
         return False
@@ -342,18 +342,18 @@ def _register_attribute_command(command: str, noun: str, *flags: str) -> None:
     def run(shell: CrmShell, arguments: list[str]) -> bool:
         return manage_attribute(shell, command, arguments, options, program="crm_attribute")
 
-    text = f"set, delete or show {noun}: {command} NODE {{set|delete|show}} NAME [VALUE]"
+    text = f"set, delete, or show {noun}: {command} NODE {{set|delete|show}} NAME [VALUE]"
     LEVEL.command(command, "node cmd attr [value]", waits=True, help=text)(run)
 
 
-_register_attribute_command("attribute", "an attribute of a node", "-t", "nodes")
-_register_attribute_command("utilization", "what a node has to offer", "-z", "-t", "nodes")
-_register_attribute_command("status-attr", "an attribute that a node keeps until it restarts", "-t", "status")
+_register_attribute_command("attribute", "a node attribute", "-t", "nodes")
+_register_attribute_command("utilization", "the capacity of a node", "-z", "-t", "nodes")
+_register_attribute_command("status-attr", "a transient node attribute", "-t", "status")
 
 
 @LEVEL.command("server", "[nodes ...]")
 def show_server(shell: CrmShell, arguments: list[str]) -> bool:
-    """tell the nodes' names, of remote nodes their addresses"""
+    """show node names, or addresses for remote nodes"""
     cib = shell.query_cib()
     if cib is None:
         return False

@@ -9,17 +9,25 @@ from hasim.tools.crm.shell import CrmShell
 LEVEL = CommandLevel("options", "preferences of crm itself")
 
 _SHORT = {
-    "editor": ("program", "core.editor", "name the editor for `edit`"),
-    "pager": ("program", "core.pager", "name the program that shows long texts"),
-    "user": ("[crm_user]", "core.user", "name the user who runs the cluster's tools"),
-    "output": ("output_type", "color.style", "how to mark output: plain, color, color-always, uppercase"),
-    "skill-level": ("level", "core.skill_level", "which commands are open: operator, administrator, expert"),
-    "check-frequency": ("freq", "core.check_frequency", "when to check a configuration: always, on-verify, never"),
-    "check-mode": ("mode", "core.check_mode", "how to take what a check finds: strict, relaxed"),
-    "sort-elements": ("opt", "core.sort_elements", "show objects in order of their names: yes or no"),
+    "editor": ("program", "core.editor", "set the editor for `edit`"),
+    "pager": ("program", "core.pager", "set the pager for long output"),
+    "user": ("[crm_user]", "core.user", "set the user who runs the cluster tools"),
+    "output": ("output_type", "color.style", "set the output style: plain, color, color-always, uppercase"),
+    "skill-level": ("level", "core.skill_level", "set which commands are available: operator, administrator, expert"),
+    "check-frequency": (
+        "freq",
+        "core.check_frequency",
+        "set when to check the configuration: always, on-verify, never",
+    ),
+    "check-mode": ("mode", "core.check_mode", "set how strict the checks are: strict, relaxed"),
+    "sort-elements": ("opt", "core.sort_elements", "sort objects by name: yes or no"),
     "wait": ("opt", "core.wait", "wait after each command until the cluster is idle: yes or no"),
-    "add-quotes": ("opt", "core.add_quotes", "put arguments with blanks in quotes: yes or no"),
-    "manage-children": ("option", "core.manage_children", "what to do with attributes of members: ask, never, always"),
+    "add-quotes": ("opt", "core.add_quotes", "quote arguments that contain spaces: yes or no"),
+    "manage-children": (
+        "option",
+        "core.manage_children",
+        "set how to handle the attributes of child resources: ask, never, always",
+    ),
 }
 """Commands that set one preference: the usage, the preference and the help text of each."""
 
@@ -53,12 +61,12 @@ for _name, (_usage, _preference, _help) in _SHORT.items():
 
 @LEVEL.command("colorscheme", "colors")
 def set_colour_scheme(shell: CrmShell, arguments: list[str]) -> None:
-    """name the colours of output; it changes nothing"""
+    """set the output colors (no effect in hasim)"""
 
 
 @LEVEL.command("show", "[option]", aliases=("list",))
 def show(shell: CrmShell, arguments: list[str]) -> None:
-    """show the preferences that are set, with an argument all whose names begin or end so: show [all|NAME]"""
+    """show the preferences that are set, or those whose names start or end with NAME: show [all|NAME]"""
     preferences = shell.preferences
     if not arguments:
         names = list(preferences.values)
@@ -72,10 +80,10 @@ def show(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("save")
 def save(shell: CrmShell, arguments: list[str]) -> None:
-    """keep the preferences for later runs, which is not done here"""
+    """save the preferences (no effect in hasim)"""
 
 
 @LEVEL.command("reset")
 def reset(shell: CrmShell, arguments: list[str]) -> None:
-    """forget all preferences that were set"""
+    """reset all preferences"""
     shell.preferences.values = dict(GIVEN)

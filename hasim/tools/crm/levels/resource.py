@@ -36,7 +36,7 @@ def show_status(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("locate", "[resources ...]")
 def locate(shell: CrmShell, arguments: list[str]) -> None:
-    """show on which nodes resources run"""
+    """show where resources are running"""
     _require_resources(arguments)
     for argument in arguments:
         shell.run_program("crm_resource", "--resource", argument, "--locate")
@@ -67,7 +67,7 @@ def stop(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("restart", "[resources ...]", waits=True)
 def restart(shell: CrmShell, arguments: list[str]) -> bool:
-    """stop resources, wait, start them again"""
+    """restart resources"""
     shell.console.info(f"ordering {', '.join(arguments)} to stop")
     if not _set_role(shell, arguments, "Stopped") or not shell.wait_for_idle():
         return False
@@ -91,10 +91,10 @@ def _register_promotion(role: str) -> Function:
     return run
 
 
-LEVEL.command("promote", "rsc", waits=True, help="let a promotable clone have promoted instances")(
+LEVEL.command("promote", "rsc", waits=True, help="allow a promotable clone to be promoted")(
     _register_promotion("Master")
 )
-LEVEL.command("demote", "rsc", waits=True, help="let a promotable clone have no promoted instances")(
+LEVEL.command("demote", "rsc", waits=True, help="demote all instances of a promotable clone")(
     _register_promotion("Slave")
 )
 
@@ -106,17 +106,13 @@ def _register_switch(name: str, value: str) -> Function:
     return run
 
 
-LEVEL.command("manage", "rsc", help="let the cluster look after a resource again")(
-    _register_switch("is-managed", "true")
-)
-LEVEL.command("unmanage", "rsc", help="let the cluster start and stop a resource no more")(
-    _register_switch("is-managed", "false")
-)
+LEVEL.command("manage", "rsc", help="make a resource managed")(_register_switch("is-managed", "true"))
+LEVEL.command("unmanage", "rsc", help="make a resource unmanaged")(_register_switch("is-managed", "false"))
 
 
 @LEVEL.command("maintenance", "resource [on_off]", waits=True)
 def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
-    """leave a resource alone (on, the default) or look after it again (off)"""
+    """turn maintenance mode on (the default) or off for a resource"""
     state = arguments[1].lower() if len(arguments) > 1 else "true"
     if state not in ("on", "true", "off", "false"):
         raise CommandError("Expected <resource> [on|off|true|false]")
@@ -132,7 +128,7 @@ def move(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("ban", "rsc [args ...]", waits=True)
 def ban(shell: CrmShell, arguments: list[str]) -> bool:
-    """keep a resource off a node: ban RSC [NODE] [LIFETIME] [force]"""
+    """ban a resource from a node: ban RSC [NODE] [LIFETIME] [force]"""
     return _constrain(shell, "ban", arguments)
 
 
@@ -202,7 +198,7 @@ def _move_legacy(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("clear", "rsc", aliases=("unmove", "unban", "unmigrate"), waits=True, newer=("clear", "unban"))
 def clear(shell: CrmShell, arguments: list[str]) -> bool:
-    """remove the constraints that move and ban made"""
+    """remove the constraints created by move and ban"""
     resource = arguments[0]
     if not validate_names(shell, resource):
         return False
@@ -230,20 +226,20 @@ def _register_cleanup(action: str) -> Function:
     return run
 
 
-LEVEL.command("cleanup", "[rsc] [node] [force]", waits=True, help="forget failures: cleanup [RSC] [NODE] [force]")(
+LEVEL.command("cleanup", "[rsc] [node] [force]", waits=True, help="clear failures: cleanup [RSC] [NODE] [force]")(
     _register_cleanup("cleanup")
 )
 LEVEL.command(
     "refresh",
     "[rsc] [node] [force]",
     aliases=("reprobe",),
-    help="look anew where resources run: refresh [RSC] [NODE] [force]",
+    help="probe resources again: refresh [RSC] [NODE] [force]",
 )(_register_cleanup("refresh"))
 
 
 @LEVEL.command("operations", "[resource] [node]", waits=True)
 def show_operations(shell: CrmShell, arguments: list[str]) -> None:
-    """show what was done with resources: operations [RESOURCE] [NODE]"""
+    """show the operation history of resources: operations [RESOURCE] [NODE]"""
     options = [word for pair in zip(("-r", "-N"), arguments, strict=False) for word in pair]
     shell.run_program("crm_resource", "-O", *options)
 
@@ -276,14 +272,14 @@ def _register_attribute_command(name: str, noun: str, *flags: str) -> None:
     LEVEL.command(name, usage, waits=True, help=f"{noun}: {name} RSC {{set|delete|show}} NAME [VALUE]")(run)
 
 
-_register_attribute_command("param", "set, delete or show a parameter of a resource's agent")
-_register_attribute_command("meta", "set, delete or show a meta-attribute of a resource", "--meta")
-_register_attribute_command("utilization", "set, delete or show what a resource needs of a node", "--utilization")
+_register_attribute_command("param", "set, delete, or show a resource parameter")
+_register_attribute_command("meta", "set, delete, or show a meta-attribute of a resource", "--meta")
+_register_attribute_command("utilization", "set, delete, or show a resource's utilization", "--utilization")
 
 
 @LEVEL.command("failcount", "rsc cmd node [value] [operation] [interval]", waits=True)
 def manage_failcount(shell: CrmShell, arguments: list[str]) -> bool | None:
-    """show, set or delete a resource's fail count on a node: failcount RSC {show|set|delete} NODE [VALUE]"""
+    """show, set, or delete a resource's fail count on a node: failcount RSC {show|set|delete} NODE [VALUE]"""
     resource, action, node, *values = arguments
     cib = shell.query_cib("-o", "resources")
     if cib is None or not any(
@@ -340,7 +336,7 @@ def _select_failcounts(matches: list[re.Match[str]], values: list[str]) -> re.Ma
 
 @LEVEL.command("secret", "rsc cmd param [value]")
 def manage_secret(shell: CrmShell, arguments: list[str]) -> bool:
-    """keep a parameter out of the configuration: secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER"""
+    """store a parameter outside the CIB: secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER"""
     problem = find_usage_error(arguments, ("set", "delete", "show", "stash", "unstash", "check"))
     if problem:
         return report_usage_error(shell, "secret", arguments, problem)

@@ -99,7 +99,7 @@ def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, va
 
 @LEVEL.command("untrace", "rsc_id [op] [interval]")
 def untrace(shell: CrmShell, arguments: list[str]) -> bool:
-    """trace a resource's agent no more"""
+    """stop tracing a resource's agent"""
     primitive = _find_primitive(shell, arguments[0])
     if primitive is None:
         return False

@@ -16,11 +16,11 @@ _SCRIPT = {
     "json": ("command", "run a command given as JSON"),
 }
 _TEMPLATE = {
-    "new": ("name [args ...]", "begin a configuration from templates"),
-    "load": ("[name]", "take up a configuration"),
+    "new": ("name [args ...]", "create a configuration from templates"),
+    "load": ("[name]", "load a configuration"),
     "edit": ("[name]", "edit a configuration"),
     "show": ("[name]", "show a configuration"),
-    "apply": ("[args ...]", "make a configuration part of the cluster's"),
+    "apply": ("[args ...]", "apply a configuration to the cluster"),
     "list": ("[templates]", "list configurations and templates"),
     "delete": ("name [force]", "delete a configuration"),
 }

@@ -80,7 +80,7 @@ def _get_scope(run: Invocation, options: dict[str, str]) -> str:
 
 @command("cluster cib-push", "<file> [scope=<section> | diff-against=<file> | --config]", options="--wait --config -f")
 def push(run: Invocation, words: list[str]) -> None:
-    """Put the CIB of a file in the place of the one in use; with diff-against only what differs between two files."""
+    """Replace the current CIB with a file. With diff-against, apply only the differences between two files."""
     name, options = _parse_arguments(words, ("scope", "diff-against"))
     scope = _get_scope(run, options)
     if "diff-against" in options and scope:
@@ -141,7 +141,7 @@ def _push_difference(run: Invocation, old: Cib, new: Cib) -> None:
 
 @command("cluster cib-upgrade", "", options="-f")
 def upgrade(run: Invocation, words: list[str]) -> None:
-    """Bring the CIB to the newest schema."""
+    """Upgrade the CIB to the latest schema."""
     if words:
         raise PcsUsageError
     code, text = run.run_program("cibadmin", "--upgrade", "--force")

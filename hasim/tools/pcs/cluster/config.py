@@ -93,7 +93,7 @@ def _get_addresses(node: ConfSection) -> dict[str, str]:
 
 @command("cluster config show", "", options="--corosync_conf --output-format", default_of="cluster config")
 def show(run: Invocation, words: list[str]) -> None:
-    """Show the options of Corosync, as text, as JSON or as the command that makes such a cluster."""
+    """Show the Corosync options as text, as JSON, or as the command that creates the cluster."""
     if words:
         raise PcsUsageError
     form = run.options.get("--output-format", "text")
@@ -218,7 +218,7 @@ def _get_address_type(address: str) -> str:
     options="--corosync_conf",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change options of Corosync on all nodes; an empty value takes one away."""
+    """Change Corosync options on all nodes. An empty value removes an option."""
     groups = group_by_keyword(words, ("transport", "compression", "crypto", "totem"))
     if "" in groups:
         raise PcsUsageError

@@ -77,7 +77,7 @@ def control_services(run: Invocation, node: str, verb: str) -> tuple[int, str]:
 
 @command("cluster start", "[--all | <node>...]", options="--wait --request-timeout --all")
 def start(run: Invocation, words: list[str]) -> None:
-    """Start the cluster on this node, on the nodes named, or on all."""
+    """Start the cluster on this node, on the given nodes, or on all nodes."""
     require_node(run)
     nodes = _select_nodes(run, words)
     if nodes:
@@ -134,7 +134,7 @@ def start_nodes(run: Invocation, nodes: list[str]) -> None:
 
 @command("cluster stop", "[--all | <node>...]", options="--wait --force --request-timeout --all --pacemaker --corosync")
 def stop(run: Invocation, words: list[str]) -> None:
-    """Stop the cluster on this node, on the nodes named, or on all. Loss of quorum needs --force."""
+    """Stop the cluster on this node, on the given nodes, or on all nodes. Losing quorum requires --force."""
     require_node(run)
     nodes = _select_nodes(run, words)
     if nodes:
@@ -232,13 +232,13 @@ def kill(run: Invocation, words: list[str]) -> None:
 
 @command("cluster enable", "[--all | <node>...]", options="--all --request-timeout")
 def enable(run: Invocation, words: list[str]) -> None:
-    """Let the cluster start at boot."""
+    """Start the cluster automatically at boot."""
     _set_enabled(run, words, "enable", "Enabled")
 
 
 @command("cluster disable", "[--all | <node>...]", options="--all --request-timeout")
 def disable(run: Invocation, words: list[str]) -> None:
-    """Let the cluster not start at boot."""
+    """Do not start the cluster automatically at boot."""
     _set_enabled(run, words, "disable", "Disabled")
 
 
@@ -264,7 +264,7 @@ def show_cluster_status(run: Invocation, words: list[str]) -> None:
 
 @command("cluster verify", "[--full]", options="-f --full")
 def verify(run: Invocation, words: list[str]) -> None:
-    """Check the configuration, in the file that -f names or in use."""
+    """Check the live configuration, or the file given with -f."""
     if words:
         raise PcsUsageError
     full = "--full" in run.options
@@ -291,7 +291,7 @@ def show_conf(run: Invocation, words: list[str]) -> None:
 
 @command("cluster authkey corosync", "[<file>]", options="--force --skip-offline --request-timeout")
 def set_authkey(run: Invocation, words: list[str]) -> None:
-    """Give all nodes another key of Corosync, one from a file or a new one. The cluster has to be stopped for it."""
+    """Distribute a new Corosync key, or one from a file, to all nodes. The cluster must be stopped."""
     if len(words) > 1:
         raise PcsUsageError
     require_node(run)
@@ -310,7 +310,7 @@ def set_authkey(run: Invocation, words: list[str]) -> None:
 
 @command("cluster reload corosync", "")
 def reload(run: Invocation, words: list[str]) -> None:
-    """Have Corosync read its configuration file again, on all nodes."""
+    """Reload the Corosync configuration on all nodes."""
     if words:
         raise PcsUsageError
     require_node(run)

@@ -42,7 +42,7 @@ def _parse_arguments(words: list[str]) -> tuple[dict[str, str], dict[str, str]]:
     options="--force --request-timeout --skip-offline",
 )
 def add(run: Invocation, words: list[str]) -> None:
-    """Add a link: say each node's address on it."""
+    """Add a link, specifying each node's address on it."""
     if not words:
         raise PcsUsageError
     require_node(run)
@@ -143,7 +143,7 @@ def _set_link_options(tree: ConfSection, number: str, options: Mapping[str, str]
 
 @command("cluster link delete|remove", "<link number>...", options="--request-timeout --skip-offline")
 def remove(run: Invocation, words: list[str]) -> None:
-    """Remove links; one has to stay."""
+    """Remove links. At least one link must remain."""
     if not words:
         raise PcsUsageError
     require_node(run)
@@ -185,7 +185,7 @@ def _is_link(section: ConfSection, numbers: set[str]) -> bool:
     options="--force --request-timeout --skip-offline",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change addresses and options of a link; the cluster has to be stopped for it."""
+    """Change the addresses and options of a link. The cluster must be stopped."""
     if len(words) < 2:
         raise PcsUsageError
     require_node(run)

@@ -42,7 +42,7 @@ _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
     options="--wait --start --enable --force --skip-offline --no-watchdog-validation --request-timeout",
 )
 def add(run: Invocation, words: list[str]) -> None:
-    """Take a machine that is in no cluster into this one."""
+    """Add a node to the cluster."""
     if not words:
         raise PcsUsageError
     require_node(run)
@@ -127,7 +127,7 @@ def _add_node_section(tree: ConfSection, name: str, addresses: list[str]) -> Con
 
 @command("cluster node delete|remove", "<node>...", options="--force --skip-offline --request-timeout")
 def remove(run: Invocation, words: list[str]) -> None:
-    """Take nodes out of the cluster: it is stopped and destroyed on them, and the others forget them."""
+    """Remove nodes from the cluster, stopping their cluster services and deleting their configuration."""
     if not words:
         raise PcsUsageError
     require_node(run)
@@ -179,7 +179,7 @@ def _remove_node_sections(tree: ConfSection, names: list[str]) -> ConfSection:
 
 @command("cluster node clear", "<node>", options="--force")
 def clear(run: Invocation, words: list[str]) -> None:
-    """Have the cluster forget a node that is not in it any more."""
+    """Remove the remaining records of a node that has left the cluster."""
     if len(words) != 1:
         raise PcsUsageError
     require_node(run)

@@ -53,7 +53,7 @@ def format_quorum(run: Invocation) -> list[str]:
 
 @command("quorum config", "", options="--corosync_conf", default_of="quorum")
 def show_config(run: Invocation, words: list[str]) -> None:
-    """Show how quorum is configured."""
+    """Show the quorum configuration."""
     if words:
         raise PcsUsageError
     run.out("\n".join(format_quorum(run)))
@@ -71,7 +71,7 @@ def set_expected_votes(run: Invocation, words: list[str]) -> None:
 
 @command("quorum update", "<option>=<value>...", options="--corosync_conf --force --skip-offline --request-timeout")
 def update(run: Invocation, words: list[str]) -> None:
-    """Change the options of quorum; an empty value takes one away. The cluster has to be stopped for it."""
+    """Change quorum options. An empty value removes an option. The cluster must be stopped."""
     given = parse_assignments(words)
     if not given:
         raise PcsUsageError
@@ -91,7 +91,7 @@ def update(run: Invocation, words: list[str]) -> None:
 
 @command("quorum unblock", "", options="--force --yes")
 def unblock(run: Invocation, words: list[str]) -> None:
-    """Let the cluster go on without waiting for nodes that are off for sure."""
+    """Stop waiting for nodes that you have verified are powered off."""
     if words:
         raise PcsUsageError
     if run.on_file:

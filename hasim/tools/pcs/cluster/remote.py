@@ -36,8 +36,8 @@ _UNREACHABLE = "pcs is unable to connect to the node(s)"
     options="--wait --force --skip-offline --request-timeout --no-default-ops -f",
 )
 def add_remote(run: Invocation, words: list[str]) -> None:
-    """Make a machine a remote node: it gets the common key, pacemaker_remote is started there, and the cluster connects
-    to it."""
+    """Add a remote node: copy the authentication key to the host, start pacemaker_remote there, and connect the
+    cluster to it."""
     if not words:
         raise PcsUsageError
     name, rest = words[0], words[1:]
@@ -72,7 +72,7 @@ def add_remote(run: Invocation, words: list[str]) -> None:
     options="--wait --force --skip-offline --request-timeout -f",
 )
 def add_guest(run: Invocation, words: list[str]) -> None:
-    """Make the virtual machine that a resource runs a guest node, in which resources can run."""
+    """Turn a virtual machine resource into a guest node that can run resources."""
     if len(words) < 2:
         raise PcsUsageError
     name, id, options = words[0], words[1], parse_assignments(words[2:])
@@ -183,7 +183,7 @@ def _control_service(run: Invocation, name: str, *verbs: str) -> None:
     options="--force --skip-offline --request-timeout -f",
 )
 def remove_remote(run: Invocation, words: list[str]) -> None:
-    """Take a remote node out of the cluster, and stop pacemaker_remote there."""
+    """Remove a remote node from the cluster and stop pacemaker_remote on it."""
     wanted = _require_single(words)
     matches = [
         primitive
@@ -202,7 +202,7 @@ def remove_remote(run: Invocation, words: list[str]) -> None:
     options="--wait --force --skip-offline --request-timeout -f",
 )
 def remove_guest(run: Invocation, words: list[str]) -> None:
-    """Make a guest node an ordinary virtual machine again."""
+    """Turn a guest node back into an ordinary virtual machine."""
     wanted = _require_single(words)
     matches = [
         primitive

@@ -82,7 +82,7 @@ def format_block(name: str, keys: dict[str, str], depth: int = 0) -> str:
     options="--wait --start --enable --force --overwrite --corosync_conf --no-keys-sync --no-cluster-uuid",
 )
 def setup(run: Invocation, words: list[str]) -> None:
-    """Make a cluster of nodes that have none: write Corosync's configuration and keys on them."""
+    """Create a cluster by writing the Corosync configuration and keys to the given nodes."""
     if len(words) < 2:
         raise PcsUsageError
     plan = _parse_spec(run, words[0], words[1:])
@@ -211,7 +211,7 @@ def report_site_differences(run: Invocation, nodes: Iterable[tuple[str, Sequence
             run.err(f"hasim: the cluster will call this node {own}; to call it {name}, use Session(nodes=[...])")
         for link in links:
             if (address := resolve(stage, run.context.node, link)) and address not in owners:
-                run.err(f"hasim: no node has the address {address}; see the arguments addresses and links of Session")
+                run.err(f"hasim: no node has the address {address}; see the addresses and links arguments of Session")
 
 
 def _distribute_keys(run: Invocation, names: list[str], *, encrypted: bool) -> None:

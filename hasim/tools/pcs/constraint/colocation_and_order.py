@@ -34,7 +34,7 @@ def _parse_role(run: Invocation, text: str) -> str:
     options="-f --force",
 )
 def add_colocation(run: Invocation, words: list[str]) -> None:
-    """Let one resource run where another runs, or nowhere near it for a negative score."""
+    """Colocate one resource with another. A negative score keeps them apart."""
     if len(words) < 3:
         raise PcsUsageError
     rest, role, other_role = list(words), "", ""
@@ -101,7 +101,7 @@ def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
 
 @command("constraint colocation delete|remove", "<resource> <resource>", options="-f")
 def delete_colocation(run: Invocation, words: list[str]) -> None:
-    """Remove the colocations of two resources."""
+    """Remove the colocation constraints between two resources."""
     if len(words) < 2:
         raise PcsUsageError
     cib = run.cib
@@ -119,7 +119,7 @@ def delete_colocation(run: Invocation, words: list[str]) -> None:
 
 @command("constraint colocation config", "", options="-f --full", default_of="constraint colocation")
 def show_colocations(run: Invocation, words: list[str]) -> None:
-    """Show colocations."""
+    """Show colocation constraints."""
     if words:
         raise PcsUsageError
     run.out("\n".join(format_colocations(run.cib, with_ids="--full" in run.options)))
@@ -210,7 +210,7 @@ def _get_order_key(element: Element) -> tuple[str | None, ...]:
 
 @command("constraint order delete|remove", "<resource>...", options="-f")
 def delete_order(run: Invocation, words: list[str]) -> None:
-    """Remove resources from all orders."""
+    """Remove resources from all ordering constraints."""
     if not words:
         raise PcsUsageError
     cib, deleted = run.cib, False
@@ -241,7 +241,7 @@ def _remove_member(constraint: Element, id: str) -> Element | None:
 
 @command("constraint order config", "", options="-f --full", default_of="constraint order")
 def show_orders(run: Invocation, words: list[str]) -> None:
-    """Show orders."""
+    """Show ordering constraints."""
     if words:
         raise PcsUsageError
     run.out("\n".join(format_orders(run.cib, with_ids="--full" in run.options)))

@@ -51,7 +51,7 @@ register_deprecated("constraint list|show", "constraint config")
 
 @command("constraint delete|remove", "<constraint or rule id>...", options="-f")
 def delete(run: Invocation, words: list[str]) -> None:
-    """Remove constraints, or rules of constraints, by their ids."""
+    """Remove constraints or their rules by ID."""
     if not words:
         raise PcsUsageError
     missing = False
@@ -83,7 +83,7 @@ def _remove_by_id(cib: Cib, id: str) -> Cib | None:
 
 @command("constraint ref", "<resource id>...", options="-f")
 def show_references(run: Invocation, words: list[str]) -> None:
-    """Say which constraints are about resources."""
+    """List the constraints that refer to the given resources."""
     if not words:
         raise PcsUsageError
     for id in words:

@@ -36,7 +36,7 @@ _RULE_OPTIONS = ("id", "role", "score", "score-attribute")
     options="--force -f",
 )
 def create_location(run: Invocation, words: list[str]) -> None:
-    """Say on which nodes a resource would rather run, or rather not, or under which conditions."""
+    """Make a resource prefer or avoid nodes, either by name or by a rule."""
     if len(words) < 3:
         raise PcsUsageError
     if words[1] == "rule":
@@ -300,7 +300,7 @@ def add_rule(run: Invocation, words: list[str]) -> None:
 
 @command("constraint rule delete|remove", "<rule id>", options="-f")
 def delete_rule(run: Invocation, words: list[str]) -> None:
-    """Remove a rule; with the last one its constraint goes."""
+    """Remove a rule. Removing the last rule also removes its constraint."""
     if not words:
         raise PcsUsageError
     for constraint in run.cib.constraints.all("rsc_location"):

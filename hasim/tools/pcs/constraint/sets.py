@@ -194,7 +194,7 @@ _SETS = (
 
 @command("constraint colocation set", _SETS, options="-f --force")
 def add_colocation_set(run: Invocation, words: list[str]) -> None:
-    """Let sets of resources run together."""
+    """Colocate sets of resources."""
     add_sets(run, words, "rsc_colocation", ("score",), _check_colocation_options)
 
 

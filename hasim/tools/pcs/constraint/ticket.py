@@ -20,7 +20,7 @@ _POLICIES = ("demote", "fence", "freeze", "stop")
 
 @command("constraint ticket add", "<ticket> [<role>] <resource> [loss-policy=<policy>] [id=<id>]", options="--force -f")
 def add_ticket(run: Invocation, words: list[str]) -> None:
-    """Let a resource run only where a ticket is."""
+    """Make a resource depend on a ticket."""
     if len(words) < 2:
         raise PcsUsageError
     ticket, rest = words[0], words[1:]
@@ -97,13 +97,13 @@ def _check_options(run: Invocation, options: dict[str, str]) -> dict[str, str]:
     options="--force -f",
 )
 def add_ticket_set(run: Invocation, words: list[str]) -> None:
-    """Let sets of resources run only where a ticket is."""
+    """Make sets of resources depend on a ticket."""
     add_sets(run, words, "rsc_ticket", ("loss-policy", "ticket"), _check_options)
 
 
 @command("constraint ticket delete|remove", "<ticket> <resource>", options="-f")
 def delete_ticket(run: Invocation, words: list[str]) -> None:
-    """Let a resource run without a ticket."""
+    """Remove a resource's dependency on a ticket."""
     if len(words) != 2:
         raise PcsUsageError
     cib = run.cib
@@ -118,7 +118,7 @@ def delete_ticket(run: Invocation, words: list[str]) -> None:
 
 @command("constraint ticket config", "", options="-f --full", default_of="constraint ticket")
 def show_tickets(run: Invocation, words: list[str]) -> None:
-    """Show constraints on tickets."""
+    """Show ticket constraints."""
     if words:
         raise PcsUsageError
     run.out("\n".join(format_tickets(run.cib, with_ids="--full" in run.options)))

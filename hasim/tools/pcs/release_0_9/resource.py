@@ -55,7 +55,7 @@ def make_master(run: Invocation, words: list[str]) -> None:
 
 @command("resource show", "[<resource id>...]", options=_SHOW_OPTIONS, default_of="resource", only=_ONLY)
 def show_resources(run: Invocation, words: list[str]) -> None:
-    """Show where resources run, or with ids or --full how they are configured."""
+    """Show the status of resources or, with IDs or --full, their configuration."""
     _show(run, words, stonith=False)
 
 
@@ -64,7 +64,7 @@ command("status resources", "[<resource id>...]", options=_SHOW_OPTIONS, only=_O
 
 @command("stonith show", "[<stonith id>...]", options="-f --full", default_of="stonith", only=_ONLY)
 def show_devices(run: Invocation, words: list[str]) -> None:
-    """Show where fence devices run, or with ids or --full how they are configured."""
+    """Show the status of fence devices or, with IDs or --full, their configuration."""
     _show(run, words, stonith=True)
     for line in indent_lines(format_levels(run.cib), 1):
         run.out(line)
@@ -148,7 +148,7 @@ def _name_arguments(words: list[str]) -> list[str]:
 
 @command("resource failcount show", _FAILCOUNT, options="-f --full", only=_ONLY)
 def show_failcounts(run: Invocation, words: list[str]) -> None:
-    """Show how often resources failed."""
+    """Show fail counts."""
     state.show_failcounts(run, _name_arguments(words))
 
 

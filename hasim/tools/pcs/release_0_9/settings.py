@@ -109,7 +109,7 @@ def colocate(run: Invocation, words: list[str]) -> None:
 
 @command("property set", "[--node <node>] <name>=<value>...", options="--force --node -f", only=_ONLY)
 def set_property(run: Invocation, words: list[str]) -> None:
-    """Set cluster properties, or with --node node attributes; an empty value removes one."""
+    """Set cluster properties or, with --node, node attributes. An empty value removes one."""
     if "--node" in run.options and words:
         return node.manage_attributes(run, [run.options["--node"], *words])
     return set_properties(run, words)
@@ -117,7 +117,7 @@ def set_property(run: Invocation, words: list[str]) -> None:
 
 @command("property unset", "[--node <node>] <name>...", options="--force --node -f", only=_ONLY)
 def unset_property(run: Invocation, words: list[str]) -> None:
-    """Remove cluster properties, or with --node node attributes."""
+    """Remove cluster properties or, with --node, node attributes."""
     if "--node" in run.options:
         return set_property(run, [f"{word}=" for word in words])
     return unset_properties(run, words)

@@ -61,7 +61,7 @@ def _list_resource_agents(run: Invocation) -> list[str]:
 
 @command("resource list", "[<text in the name>]", options="--nodesc")
 def list_agents(run: Invocation, words: list[str]) -> None:
-    """List the agents that are there. Descriptions of agents are not modelled, only their names are shown."""
+    """List the available agents. Only their names are shown, because descriptions are not simulated."""
     if len(words) > 1:
         raise PcsUsageError
     names = _list_resource_agents(run)
@@ -73,7 +73,7 @@ def list_agents(run: Invocation, words: list[str]) -> None:
 
 @command("resource standards")
 def list_standards(run: Invocation, words: list[str]) -> None:
-    """List the standards that agents follow."""
+    """List the agent standards."""
     _list(run, words, _STANDARDS)
 
 

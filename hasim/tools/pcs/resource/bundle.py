@@ -70,7 +70,7 @@ def _parse_options(groups: dict[str, list[list[str]]]) -> _BundleOptions:
     options="--force --disabled --wait -f",
 )
 def create(run: Invocation, words: list[str]) -> None:
-    """Make a bundle, without a resource in it at first."""
+    """Create an empty bundle."""
     if not words:
         raise PcsUsageError
     id, groups = words[0], _group_arguments(words[1:])
@@ -168,7 +168,7 @@ def find_bundle(run: Invocation, id: str) -> Element:
     options="--force --disabled --wait -f",
 )
 def reset(run: Invocation, words: list[str]) -> None:
-    """Give a bundle other options, and forget all that it had before; the resource in it stays."""
+    """Replace all options of a bundle, keeping its resource."""
     if not words:
         raise PcsUsageError
     wanted = _parse_options(_group_arguments(words[1:]))
@@ -215,7 +215,7 @@ def _replace(run: Invocation, bundle: Element, base: Element, wanted: _BundleOpt
     options="--force --wait -f",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change a bundle; an empty value takes an option away."""
+    """Change a bundle. An empty value removes an option."""
     if not words:
         raise PcsUsageError
     groups = _group_arguments(words[1:])

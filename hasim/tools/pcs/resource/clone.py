@@ -25,7 +25,7 @@ _ENDS = ("rsc", "first", "then", "with-rsc")
     "resource clone", "<resource or group id> [<clone id>] [[meta] <name>=<value>...]", options="-f --force --wait"
 )
 def clone(run: Invocation, words: list[str]) -> None:
-    """Let a resource or group run on several nodes."""
+    """Clone a resource or group so that it runs on several nodes."""
     clone_resource(run, words)
 
 
@@ -33,7 +33,7 @@ def clone(run: Invocation, words: list[str]) -> None:
     "resource promotable", "<resource or group id> [<clone id>] [[meta] <name>=<value>...]", options="-f --force --wait"
 )
 def make_promotable(run: Invocation, words: list[str]) -> None:
-    """Let a resource or group run on several nodes, promoted on some of them."""
+    """Make a resource or group a promotable clone."""
     clone_resource(run, words, promotable=True)
 
 
@@ -171,7 +171,7 @@ def is_promotable_agent(agent: ResolvedAgent) -> bool:
 
 @command("resource unclone", "<clone, resource or group id>", options="-f --wait")
 def unclone(run: Invocation, words: list[str]) -> None:
-    """Remove the clone around a resource or group, which then runs on one node only."""
+    """Remove a clone, so that its resource or group runs on only one node."""
     if len(words) != 1:
         raise PcsUsageError
     cib, name = run.cib, words[0]

@@ -31,8 +31,8 @@ _LEGACY_CONTAINERS = ("clone", "master", "bundle")
     options="--agent-validation --before --after --group --force --disabled --no-default-ops --wait -f --future",
 )
 def create(run: Invocation, words: list[str]) -> None:
-    """Create a resource, as a clone or in a group if that is said. Operations for which nothing is said are
-    those that its agent advises."""
+    """Create a resource, optionally as a clone or in a group. Operations that you do not specify get the values
+    that the agent recommends."""
     if len(words) < 2:
         raise PcsUsageError
     id, name = words[:2]

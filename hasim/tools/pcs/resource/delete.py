@@ -35,7 +35,7 @@ _LABELS = {
 
 @command("resource delete|remove", "<resource, group or clone id>...", options="-f --force")
 def delete(run: Invocation, words: list[str]) -> None:
-    """Delete a resource and all constraints about it; it is stopped before, unless forced."""
+    """Delete a resource and its constraints. The resource is stopped first unless you use --force."""
     warn_about_stonith(run, words, "pcs stonith delete")
     delete_resources(run, words)
 

@@ -18,8 +18,8 @@ _NONE = "You must specify resource(s) to disable"
 
 @command("resource disable", "<resource or tag id>...", options="--wait --brief --safe --simulate --no-strict -f")
 def disable_resources(run: Invocation, words: list[str]) -> None:
-    """Stop resources and keep them stopped. --safe only if nothing else is affected (with --no-strict: stopped or
-    demoted) by that; --simulate only shows what would happen, with --brief what else is affected."""
+    """Disable resources. --safe proceeds only if no other resource is affected (with --no-strict, stopped or
+    demoted). --simulate only shows what would happen; add --brief to list only the other affected resources."""
     if not words:
         raise PcsUsageError(_NONE)
     warn_about_stonith(run, words, "pcs stonith disable")
@@ -49,7 +49,7 @@ def _check_options(run: Invocation) -> None:
 
 @command("resource safe-disable", "<resource or tag id>...", options="--brief --force --no-strict --simulate --wait")
 def safe_disable(run: Invocation, words: list[str]) -> None:
-    """Stop resources and keep them stopped, if nothing else is affected by that; --force does it all the same."""
+    """Disable resources, provided that no other resource is affected. --force skips this check."""
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
     conflicting = [name for name in ("--no-strict", "--simulate") if name in run.options]

@@ -19,7 +19,7 @@ from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
     options="--wait -f --after --before",
 )
 def add_to_group(run: Invocation, words: list[str]) -> None:
-    """Put resources into a group, which is made if it is not there."""
+    """Add resources to a group, creating the group if necessary."""
     if len(words) < 2:
         raise PcsUsageError
     if "--after" in run.options and "--before" in run.options:
@@ -129,7 +129,7 @@ def _move_into_group(cib: Cib, group: Element, resources: list[Element], neighbo
 
 @command("resource group list", options="-f")
 def list_groups(run: Invocation, words: list[str]) -> None:
-    """List groups and what is in them."""
+    """List groups and their members."""
     if words:
         raise PcsUsageError
     for group in (element for element in run.cib.resources.walk() if element.tag == "group"):
@@ -138,13 +138,13 @@ def list_groups(run: Invocation, words: list[str]) -> None:
 
 @command("resource group delete|remove", "<group id> [<resource id>...]", options="--wait -f")
 def delete_from_group(run: Invocation, words: list[str]) -> None:
-    """Take resources out of a group, all of them if none is named."""
+    """Remove the given resources, or all resources, from a group."""
     _ungroup(run, words)
 
 
 @command("resource ungroup", "<group id> [<resource id>...]", options="--wait -f")
 def ungroup(run: Invocation, words: list[str]) -> None:
-    """Take resources out of a group, all of them if none is named."""
+    """Remove the given resources, or all resources, from a group."""
     _ungroup(run, words)
 
 

@@ -26,7 +26,7 @@ _PROMOTED = "when specifying --promoted you must use the promotable clone id"
     "resource move-with-constraint", "<resource id> [<node>] [lifetime=<lifetime>]", options="-f --promoted --wait"
 )
 def move_with_constraint(run: Invocation, words: list[str]) -> None:
-    """Move a resource by a constraint that stays: to a node, or away from where it is."""
+    """Move a resource to a node or away from its current node by creating a lasting constraint."""
     id, node, lifetime = _parse_arguments(words, "move")
     _check_move(run, _require_resource(run, id), node)
     _run_crm_resource(run, "move", id, node, lifetime)
@@ -35,7 +35,7 @@ def move_with_constraint(run: Invocation, words: list[str]) -> None:
 
 @command("resource ban", "<resource id> [<node>] [lifetime=<lifetime>]", options="-f --promoted --wait")
 def ban(run: Invocation, words: list[str]) -> None:
-    """Keep a resource off a node, or away from where it is."""
+    """Ban a resource from the given node or from its current node."""
     id, node, lifetime = _parse_arguments(words, "ban")
     _check_promoted(run, _require_resource(run, id), node)
     _run_crm_resource(run, "ban", id, node, lifetime)
@@ -44,7 +44,7 @@ def ban(run: Invocation, words: list[str]) -> None:
 
 @command("resource clear", "<resource id> [<node>]", options="-f --expired --promoted --wait")
 def clear(run: Invocation, words: list[str]) -> None:
-    """Take away the constraints that moving and banning made."""
+    """Remove the constraints created by move and ban."""
     if not words:
         raise PcsUsageError("must specify a resource to clear")
     if len(words) > 2:
@@ -162,7 +162,7 @@ def _reword_warning(text: str) -> str:
 
 @command("resource move", "<resource id> [<node>]", options="--autodelete --promoted --strict --wait")
 def move(run: Invocation, words: list[str]) -> None:
-    """Move a resource, to a node or away from where it is, and take the constraint away once it has moved."""
+    """Move a resource to a node or away from its current node, then remove the constraint."""
     if not words:
         raise PcsUsageError("must specify a resource to move")
     if len(words) > 2:

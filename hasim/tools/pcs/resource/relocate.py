@@ -35,7 +35,7 @@ class _PreferredLocation:
 
 @command("resource relocate show")
 def show(run: Invocation, words: list[str]) -> None:
-    """Show where resources would go if nothing held them where they are."""
+    """Show where resources would run without stickiness."""
     if words:
         raise PcsUsageError
     if "-f" in run.options:
@@ -57,13 +57,13 @@ def show(run: Invocation, words: list[str]) -> None:
 
 @command("resource relocate dry-run", "[<resource id>...]", options="-f")
 def dry_run(run: Invocation, words: list[str]) -> None:
-    """Say which constraints `resource relocate run` would make for a while."""
+    """Show the temporary constraints that `resource relocate run` would create."""
     _relocate(run, words, dry=True)
 
 
 @command("resource relocate run", "[<resource id>...]")
 def relocate(run: Invocation, words: list[str]) -> None:
-    """Move resources to where they would rather be: constraints are made, and removed when everything has moved."""
+    """Move resources to their preferred nodes by using temporary constraints."""
     if run.on_file:
         raise PcsError("Specified option '-f' is not supported in this command")
     _relocate(run, words, dry=False)
@@ -71,7 +71,7 @@ def relocate(run: Invocation, words: list[str]) -> None:
 
 @command("resource relocate clear", "", options="-f")
 def clear(run: Invocation, words: list[str]) -> None:
-    """Remove the constraints of `resource relocate run`, if it could not."""
+    """Remove any constraints left by `resource relocate run`."""
     if words:
         raise PcsUsageError
     run.store(_remove_constraints(run, run.cib))

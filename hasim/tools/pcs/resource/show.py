@@ -105,7 +105,7 @@ def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
 
 @command("resource config", "[<resource id>...]", options="-f --output-format")
 def show_resource_config(run: Invocation, words: list[str]) -> None:
-    """Show how resources are configured."""
+    """Show the configuration of resources."""
     show_config(run, words, stonith=False)
 
 

@@ -168,7 +168,7 @@ def _is_managed(cib: Cib, element: Element) -> bool:
 
 @command("resource enable", "<resource or tag id>...", options="--wait -f")
 def enable_resources(run: Invocation, words: list[str]) -> None:
-    """Let resources be started again."""
+    """Allow the cluster to start resources."""
     if not words:
         raise PcsUsageError("You must specify resource(s) to enable")
     warn_about_stonith(run, words, "pcs stonith enable")
@@ -286,7 +286,7 @@ def restart(run: Invocation, words: list[str]) -> None:
     options="--strict",
 )
 def cleanup(run: Invocation, words: list[str]) -> None:
-    """Forget failed operations, of all resources or of one."""
+    """Clear the failed operations of one or all resources."""
     id, given = _parse_cleanup_arguments(words, ("node", "operation", "interval"))
     options = ["--resource", id] if id else []
     for name in ("node", "operation", "interval"):
@@ -296,7 +296,7 @@ def cleanup(run: Invocation, words: list[str]) -> None:
 
 @command("resource refresh", "[<resource id>] [node=<node>]", options="--force --full --strict")
 def refresh(run: Invocation, words: list[str]) -> None:
-    """Forget the whole history and look anew, of all resources or of one."""
+    """Clear the operation history of one or all resources and probe them again."""
     id, given = _parse_cleanup_arguments(words, ("node",))
     options = ["--resource", id] if id else []
     options += ["--node", given["node"]] if "node" in given else []
@@ -328,7 +328,7 @@ def _clear_history(run: Invocation, action: str, id: str, options: list[str], pr
     default_of="resource failcount",
 )
 def show_failcounts(run: Invocation, words: list[str]) -> None:
-    """Show how often resources failed."""
+    """Show fail counts."""
 
     id, given = _parse_cleanup_arguments(words, ("node", "operation", "interval"))
     if "interval" in given and "operation" not in given:

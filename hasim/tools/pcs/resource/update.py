@@ -38,7 +38,7 @@ Pairs = list[tuple[str, str]]
     options="-f --wait --force --agent-validation",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change parameters, operations and meta-attributes; an empty value takes one away. Of a clone, its options."""
+    """Change a resource's parameters, operations, and meta-attributes, or a clone's options. Empty values remove them."""
     if not words:
         raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith update")
@@ -277,7 +277,7 @@ def add_op(run: Invocation, words: list[str]) -> None:
 
 @command("resource op delete|remove", "<resource id> <action> [<option>=<value>]... | <operation id>", options="-f")
 def delete_resource_op(run: Invocation, words: list[str]) -> None:
-    """Remove the operation that has just these options (all of that action, where none are said), or that id."""
+    """Remove an operation by its ID or exact options. Without options, remove all operations for the action."""
     if not words:
         raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith op delete")
@@ -310,7 +310,7 @@ def delete_op(run: Invocation, words: list[str]) -> None:
 
 @command("resource meta", "<resource, group or clone id> <name>=<value>...", options="--force --wait -f")
 def update_meta(run: Invocation, words: list[str]) -> None:
-    """Set meta-attributes; an empty value takes one away."""
+    """Set meta-attributes. An empty value removes one."""
     if not words:
         raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith meta")
@@ -335,7 +335,7 @@ def set_meta(run: Invocation, words: list[str]) -> None:
 
 @command("resource utilization", "[<resource id> [<name>=<value>...]]", options="-f")
 def manage_utilization(run: Invocation, words: list[str]) -> None:
-    """Show what resources use, or set it."""
+    """Show or set the utilization of resources."""
     warn_about_stonith(run, words[:1])
     if len(words) < 2:
         return _show_utilization(run, words)

@@ -22,7 +22,7 @@ Permissions = list[tuple[str, str, str]]
 
 @command("acl config", "", options="-f", default_of="acl")
 def show_config(run: Invocation, words: list[str]) -> None:
-    """Show who may do what."""
+    """Show the ACL configuration."""
     if words:
         raise PcsUsageError
     cib = run.cib
@@ -64,7 +64,7 @@ def enable(run: Invocation, words: list[str]) -> None:
 
 @command("acl disable", "", options="-f")
 def disable(run: Invocation, words: list[str]) -> None:
-    """Let all users of the group haclient do everything."""
+    """Disable ACLs, which gives all users in the haclient group full access."""
     if words:
         raise PcsUsageError
     change_properties(run, {"enable-acl": "false"})
@@ -143,7 +143,7 @@ def _add_permissions(cib: Cib, role: Element, given: Permissions) -> Element:
     "acl role create", "<role id> [description=<text>] [(read|write|deny) (xpath <query>|id <id>)]...", options="-f"
 )
 def create_role(run: Invocation, words: list[str]) -> None:
-    """Make a role: a set of permissions."""
+    """Create a role, which is a set of permissions."""
     if not words:
         raise PcsUsageError
     id, rest = words[0], words[1:]
@@ -159,7 +159,7 @@ def create_role(run: Invocation, words: list[str]) -> None:
 
 @command("acl role delete|remove", "<role id>", options="-f --autodelete")
 def delete_role(run: Invocation, words: list[str]) -> None:
-    """Remove a role, also from the users and groups that have it; with --autodelete those that have none left, too."""
+    """Delete a role. With --autodelete, also delete users and groups that have no roles left."""
     if len(words) != 1:
         raise PcsUsageError
     cib = run.cib.edit(_require_element(run, _ROLE, words[0]), None)
@@ -189,7 +189,7 @@ def _parse_assignment(words: list[str], keyword: str) -> tuple[str, str, Callabl
 
 @command("acl role assign", "<role id> [to] [user|group] <user or group>", options="-f")
 def assign_role(run: Invocation, words: list[str]) -> None:
-    """Give a role to a user or a group."""
+    """Assign a role to a user or group."""
     role, name, find = _parse_assignment(words, "to")
     holder = find(run, name)
     run.store(run.cib.edit(holder, _add_roles(run, holder, [role])))
@@ -209,7 +209,7 @@ def _add_roles(run: Invocation, holder: Element, roles: list[str]) -> Element:
 
 @command("acl role unassign", "<role id> [from] [user|group] <user or group>", options="-f --autodelete")
 def unassign_role(run: Invocation, words: list[str]) -> None:
-    """Take a role from a user or a group; with --autodelete that goes when it has none left."""
+    """Unassign a role from a user or group. With --autodelete, delete the user or group if it has no roles left."""
     role, name, find = _parse_assignment(words, "from")
     holder = find(run, name)
     if not any(reference.id == role for reference in holder.all("role")):
@@ -219,7 +219,7 @@ def unassign_role(run: Invocation, words: list[str]) -> None:
 
 @command("acl user create", "<user> [<role id>]...", options="-f")
 def create_user(run: Invocation, words: list[str]) -> None:
-    """Say which roles a user has."""
+    """Create an ACL user with the given roles."""
     if not words:
         raise PcsUsageError
     if any(user.id == words[0] for user in run.cib.section("acls").all(_USER)):
@@ -229,7 +229,7 @@ def create_user(run: Invocation, words: list[str]) -> None:
 
 @command("acl group create", "<group> [<role id>]...", options="-f")
 def create_group(run: Invocation, words: list[str]) -> None:
-    """Say which roles a group of users has."""
+    """Create an ACL group with the given roles."""
     if not words:
         raise PcsUsageError
     _check_new(run, "ACL group", words[0])
@@ -244,19 +244,19 @@ def _delete(run: Invocation, words: list[str], tag: str) -> None:
 
 @command("acl user delete|remove", "<user>", options="-f")
 def delete_user(run: Invocation, words: list[str]) -> None:
-    """Forget a user."""
+    """Delete an ACL user."""
     _delete(run, words, _USER)
 
 
 @command("acl group delete|remove", "<group>", options="-f")
 def delete_group(run: Invocation, words: list[str]) -> None:
-    """Forget a group."""
+    """Delete an ACL group."""
     _delete(run, words, _GROUP)
 
 
 @command("acl permission add", "<role id> ((read|write|deny) (xpath <query>|id <id>))...", options="-f")
 def add_permission(run: Invocation, words: list[str]) -> None:
-    """Give a role more permissions; the role is made if it is not there."""
+    """Add permissions to a role, creating the role if necessary."""
     if len(words) < 4:
         raise PcsUsageError
     given, id = _parse_permissions(words[1:]), words[0]
@@ -273,7 +273,7 @@ def add_permission(run: Invocation, words: list[str]) -> None:
 
 @command("acl permission delete|remove", "<permission id>", options="-f")
 def delete_permission(run: Invocation, words: list[str]) -> None:
-    """Take a permission away."""
+    """Remove a permission."""
     if len(words) != 1:
         raise PcsUsageError
     permission = _require_element(run, _PERMISSION, words[0])

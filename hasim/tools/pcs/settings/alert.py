@@ -19,7 +19,7 @@ _OPTIONS = " [options <name>=<value>...] [meta <name>=<value>...]"
 
 @command("alert config", "", options="-f", default_of="alert")
 def show_config(run: Invocation, words: list[str]) -> None:
-    """Show which programs are run."""
+    """Show the configured alerts."""
     if words:
         raise PcsUsageError
     run.out("\n".join(format_alerts(run.cib)))
@@ -91,7 +91,7 @@ def _require_element(run: Invocation, tag: str, id: str) -> Element:
     options="-f",
 )
 def create(run: Invocation, words: list[str]) -> None:
-    """Have a program run when something happens."""
+    """Create an alert, which runs a program when a cluster event occurs."""
     if not words:
         raise PcsUsageError
     main, sets = _parse_arguments(words, ("id", "description", "path"))
@@ -117,7 +117,7 @@ def _get_description(main: dict[str, str], default: str | None) -> dict[str, str
     options="-f",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change an alert; an empty value takes an option away."""
+    """Change an alert. An empty value removes an option."""
     if not words:
         raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "path"))
@@ -154,7 +154,7 @@ def delete(run: Invocation, words: list[str]) -> None:
     options="-f --force",
 )
 def add_recipient(run: Invocation, words: list[str]) -> None:
-    """Have the program run for one more recipient."""
+    """Add a recipient to an alert."""
     if len(words) < 2:
         raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "id", "value"))
@@ -183,7 +183,7 @@ def _check_value(run: Invocation, alert: Element, value: str, recipient_id: str)
     options="-f --force",
 )
 def update_recipient(run: Invocation, words: list[str]) -> None:
-    """Change a recipient; an empty value takes an option away."""
+    """Change a recipient. An empty value removes an option."""
     if not words:
         raise PcsUsageError
     main, sets = _parse_arguments(words[1:], ("description", "value"))
@@ -200,5 +200,5 @@ def update_recipient(run: Invocation, words: list[str]) -> None:
 
 @command("alert recipient delete|remove", "<recipient id>...", options="-f")
 def delete_recipient(run: Invocation, words: list[str]) -> None:
-    """Take recipients away."""
+    """Remove alert recipients."""
     _remove(run, words, "recipient")

@@ -22,7 +22,7 @@ from hasim.tools.pcs.settings.tag import format_tags
 
 @command("config show", "", options="-f --corosync_conf", default_of="config")
 def show(run: Invocation, words: list[str]) -> None:
-    """Show everything that is configured."""
+    """Show the whole configuration."""
     if words:
         raise PcsUsageError
     print_header(run)

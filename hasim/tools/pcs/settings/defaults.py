@@ -95,7 +95,7 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
 
 @_register_for_all_kinds("update", "<name>=<value>...", "-f")
 def update(run: Invocation, words: list[str], section: str) -> None:
-    """Set defaults, where there is at most one set of them; an empty value takes one away."""
+    """Set defaults if there is at most one set of them. An empty value removes one."""
     _update(run, words, section)
 
 
@@ -229,7 +229,7 @@ def update_set(run: Invocation, words: list[str], section: str) -> None:
 
 @_register_for_all_kinds("*", "<name>=<value>...", "-f")
 def update_legacy(run: Invocation, words: list[str], section: str) -> None:
-    """An older way to set defaults."""
+    """Set defaults (legacy syntax)."""
     if "=" not in words[0]:
         raise PcsUsageError
     noun = "resource defaults" if section == "rsc_defaults" else "resource op defaults"

@@ -15,25 +15,25 @@ from hasim.tools.pcs.resource.wait import wait_until_idle
 
 @command("node standby", "[--all | <node>...]", options="-f --wait --all")
 def set_standby(run: Invocation, words: list[str]) -> None:
-    """Let no resources run on nodes."""
+    """Put nodes in standby."""
     _switch(run, words, "standby", "on")
 
 
 @command("node unstandby", "[--all | <node>...]", options="-f --wait --all")
 def clear_standby(run: Invocation, words: list[str]) -> None:
-    """Let resources run on nodes again."""
+    """Take nodes out of standby."""
     _switch(run, words, "standby", "")
 
 
 @command("node maintenance", "[--all | <node>...]", options="-f --wait --all")
 def set_maintenance(run: Invocation, words: list[str]) -> None:
-    """Put nodes into maintenance mode, in which the cluster neither starts nor stops their resources."""
+    """Put nodes in maintenance mode, in which the cluster neither starts nor stops their resources."""
     _switch(run, words, "maintenance", "on")
 
 
 @command("node unmaintenance", "[--all | <node>...]", options="-f --wait --all")
 def clear_maintenance(run: Invocation, words: list[str]) -> None:
-    """End the maintenance mode of nodes."""
+    """Take nodes out of maintenance mode."""
     _switch(run, words, "maintenance", "")
 
 
@@ -73,7 +73,7 @@ def _set_attribute(cib: Cib, node: str, name: str, value: str) -> Cib:
 
 @command("node attribute", "[[<node>] [--name <name>] | <node> <name>=<value>...]", options="-f --force --name")
 def manage_attributes(run: Invocation, words: list[str]) -> None:
-    """Show attributes of nodes, or set them; an empty value takes one away."""
+    """Show or set node attributes. An empty value removes one."""
     name = run.options.get("--name", "")
     if name and len(words) > 1:
         raise PcsUsageError
@@ -110,7 +110,7 @@ def _set(run: Invocation, node: str, name: str, value: str) -> None:
 
 @command("node utilization", "[[<node>] [--name <name>] | <node> <name>=<value>...]", options="-f --name")
 def manage_utilization(run: Invocation, words: list[str]) -> None:
-    """Show what nodes offer, or set it."""
+    """Show or set the capacity of nodes."""
     name = run.options.get("--name", "")
     if name and len(words) > 1:
         raise PcsUsageError

@@ -66,7 +66,7 @@ def _find_value_error(name: str, value: str) -> str:
 
 @command("property set", "<name>=<value>...", options="--force -f")
 def set_properties(run: Invocation, words: list[str]) -> None:
-    """Set cluster properties; an empty value takes one away."""
+    """Set cluster properties. An empty value removes one."""
     if not words:
         raise PcsUsageError
     change_properties(run, parse_assignments(words))
@@ -74,7 +74,7 @@ def set_properties(run: Invocation, words: list[str]) -> None:
 
 @command("property unset", "<name>...", options="--force -f")
 def unset_properties(run: Invocation, words: list[str]) -> None:
-    """Take cluster properties away."""
+    """Remove cluster properties."""
     if not words:
         raise PcsUsageError
     duplicated = [name for name, count in Counter(words).items() if count > 1]

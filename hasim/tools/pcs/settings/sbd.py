@@ -95,7 +95,7 @@ def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, lis
     options="--request-timeout --force --skip-offline --no-watchdog-validation",
 )
 def enable(run: Invocation, words: list[str]) -> None:
-    """Enable SBD on all nodes. The cluster has to be restarted for it."""
+    """Enable SBD on all nodes. The change takes effect when the cluster restarts."""
     nodes = _list_cluster_nodes(run)
     several, options = _split(words, ("watchdog", "device"))
     options = {name.upper(): value for name, value in options.items()}
@@ -221,7 +221,7 @@ def _switch(run: Invocation, nodes: Sequence[str], verb: str, doing: str, done: 
 
 @command("stonith sbd disable", "", options="--request-timeout --skip-offline")
 def disable(run: Invocation, words: list[str]) -> None:
-    """Disable SBD on all nodes. The cluster has to be restarted for it."""
+    """Disable SBD on all nodes. The change takes effect when the cluster restarts."""
     if words:
         raise PcsUsageError
     nodes = _list_reachable(run, _list_cluster_nodes(run))
@@ -261,7 +261,7 @@ def _read_settings(run: Invocation, node: str) -> dict[str, str]:
 
 @command("stonith sbd config", "", options="--request-timeout")
 def show_config(run: Invocation, words: list[str]) -> None:
-    """Show the settings of SBD."""
+    """Show the SBD settings."""
     if words:
         raise PcsUsageError
     by_node = {
@@ -293,7 +293,7 @@ def show_config(run: Invocation, words: list[str]) -> None:
     options="--force --yes",
 )
 def set_up_device(run: Invocation, words: list[str]) -> None:
-    """Write the header and the slots of SBD to disks. Without a terminal, --force is required."""
+    """Initialize disks for SBD. Without a terminal, --force is required."""
     require_node(run)
     several, options = _split(words, ("device",))
     devices = several["device"]

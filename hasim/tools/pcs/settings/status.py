@@ -238,7 +238,7 @@ def _list_node_headings(node: Node, busy: set[str]) -> list[str]:
 
 @command("status wait", "[<seconds>]")
 def wait_until_settled(run: Invocation, words: list[str]) -> None:
-    """Wait until nothing is under way."""
+    """Wait until the cluster is idle."""
     if len(words) > 1:
         raise PcsUsageError
     code, text = run.run_program("crm_resource", "--wait", *([f"--timeout={words[0]}"] if words else []))

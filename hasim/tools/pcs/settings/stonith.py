@@ -61,7 +61,7 @@ def create(run: Invocation, words: list[str]) -> None:
 
 @command("stonith update", "<stonith id> [<parameter>=<value>]...", options="-f --wait --force --agent-validation")
 def update(run: Invocation, words: list[str]) -> None:
-    """Change a fence device; an empty value takes a parameter away."""
+    """Change a fence device. An empty value removes a parameter."""
     if not words:
         raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource update")
@@ -104,7 +104,7 @@ def delete_device_op(run: Invocation, words: list[str]) -> None:
 
 @command("stonith config", "[<stonith id>...]", options="-f --output-format")
 def show_device_config(run: Invocation, words: list[str]) -> None:
-    """Show how fence devices are configured."""
+    """Show the configuration of fence devices."""
     as_text = run.options.get("--output-format", "text") == "text"
     if not as_text:
         run.warn("Only 'text' output format is supported for stonith levels")
@@ -129,14 +129,14 @@ def _show_levels(run: Invocation) -> None:
 
 @command("stonith enable", "<stonith id>...", options="--wait -f")
 def enable_devices(run: Invocation, words: list[str]) -> None:
-    """Let fence devices be started again."""
+    """Enable fence devices."""
     warn_about_resource(run, words, "pcs resource enable")
     enable(run, words)
 
 
 @command("stonith disable", "<stonith id>...", options="--wait -f")
 def disable_devices(run: Invocation, words: list[str]) -> None:
-    """Stop fence devices, so that their nodes cannot be fenced by them."""
+    """Disable fence devices, so that the cluster cannot use them."""
     warn_about_resource(run, words, "pcs resource disable")
     disable(run, words)
 
@@ -150,7 +150,7 @@ command("stonith failcount show", "[<stonith id>] [node=<node>]", options="--ful
 
 @command("stonith list", "[<text in the name>]", options="--nodesc")
 def list_agents(run: Invocation, words: list[str]) -> None:
-    """List fence agents. Their descriptions are not modelled, only their names are shown."""
+    """List fence agents. Only their names are shown, because descriptions are not simulated."""
     if len(words) > 1:
         raise PcsUsageError
     names = [name.removeprefix("stonith:") for name in list_agent_names() if name.startswith("stonith:")]
@@ -162,7 +162,7 @@ def list_agents(run: Invocation, words: list[str]) -> None:
 
 @command("stonith fence", "<node>", options="--off")
 def fence(run: Invocation, words: list[str]) -> None:
-    """Have a node fenced: restarted, or with --off switched off."""
+    """Fence a node by rebooting it or, with --off, by powering it off."""
     if len(words) != 1:
         raise PcsError("must specify one (and only one) node to fence")
     action = "-F" if "--off" in run.options else "-B"
@@ -174,7 +174,7 @@ def fence(run: Invocation, words: list[str]) -> None:
 
 @command("stonith confirm", "<node>", options="--force --yes")
 def confirm(run: Invocation, words: list[str]) -> None:
-    """Tell the cluster that a node is certainly off. Without a terminal, --force is required."""
+    """Confirm that a node is powered off. Without a terminal, --force is required."""
     if len(words) != 1:
         raise PcsError("must specify one (and only one) node to confirm fenced")
     danger = (
@@ -192,7 +192,7 @@ def confirm(run: Invocation, words: list[str]) -> None:
 
 @command("stonith history", "[show [<node>]] | cleanup [<node>] | update", options="", default_of=None)
 def manage_history(run: Invocation, words: list[str]) -> None:
-    """Show who was fenced, or forget it."""
+    """Show or clear the fencing history."""
     verb = words[0] if words else "show"
     node = words[1] if len(words) > 1 else "*"
     if verb not in ("show", "cleanup", "update") or len(words) > 2:

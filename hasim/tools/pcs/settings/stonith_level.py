@@ -68,7 +68,7 @@ def _is_match(level: Element, index: str, target: FencingTarget | None, devices:
 
 @command("stonith level add", "<level> <target> <stonith id>...", options="-f --force")
 def add_level(run: Invocation, words: list[str]) -> None:
-    """Let devices be used on a level: all of them must succeed, else the next level is tried."""
+    """Add a fencing level. All of its devices must succeed; otherwise, the next level is tried."""
     if len(words) < 3:
         raise PcsUsageError
     target = _parse_target(words[1])
@@ -121,7 +121,7 @@ def _check_devices(run: Invocation, cib: Cib, devices: list[str]) -> None:
 
 @command("stonith level delete|remove", "<level> [target <target>] [stonith <stonith id>...]", options="-f")
 def delete_level(run: Invocation, words: list[str]) -> None:
-    """Remove a level."""
+    """Remove a fencing level."""
     if not words:
         raise PcsUsageError
     older = len(words) > 1 and words[1] not in ("target", "stonith")
@@ -218,7 +218,7 @@ def format_levels(cib: Cib) -> list[str]:
 
 @command("stonith level config", "", options="-f", default_of="stonith level")
 def show_levels(run: Invocation, words: list[str]) -> None:
-    """Show the levels."""
+    """Show the fencing levels."""
     if words:
         raise PcsUsageError
     lines = format_levels(run.cib)
@@ -228,7 +228,7 @@ def show_levels(run: Invocation, words: list[str]) -> None:
 
 @command("stonith level verify", "", options="-f")
 def verify_levels(run: Invocation, words: list[str]) -> None:
-    """Check that all nodes and devices that levels name are there."""
+    """Check that all nodes and devices in the fencing levels exist."""
     if words:
         raise PcsUsageError
     cib = run.cib

@@ -84,7 +84,7 @@ def _refers_to(constraint: Element, id: str) -> bool:
 
 @command("tag delete|remove", "<tag id>...", options="-f")
 def delete(run: Invocation, words: list[str]) -> None:
-    """Delete tags; the resources in them stay."""
+    """Delete tags without deleting their resources."""
     if not words:
         raise PcsUsageError
     cib = run.cib
@@ -107,7 +107,7 @@ def delete(run: Invocation, words: list[str]) -> None:
 
 @command("tag update", "<tag id> [add <id>...] [remove <id>...]", options="-f --after --before")
 def update(run: Invocation, words: list[str]) -> None:
-    """Add resources to a tag, or remove them from it; --before and --after say where in the tag new ones go."""
+    """Add resources to a tag or remove them from it. --before and --after set the position of new resources."""
     if not words:
         raise PcsUsageError
     groups = group_by_keyword(words[1:], ("add", "remove"), repeat=False)
