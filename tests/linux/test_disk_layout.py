@@ -75,7 +75,7 @@ CASES = {
     """,
     "dialogs in a cell": """
         all$ fdisk /dev/sdb
-        = got one partition
+        = created one partition
         all$ vgcreate vg /dev/sdb1
         a$ cfdisk /dev/sdd; gdisk /dev/sdc; ls /dev/sdd1 /dev/sdc1
     """,

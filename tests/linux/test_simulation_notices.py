@@ -39,7 +39,7 @@ def test_authentication_through_a_fresh_firewall(servers: Session) -> None:
     (notice,) = (line for line in run(servers, AUTH).splitlines() if line.startswith("hasim:"))
     assert re.search(f"node2.*real server would block 2224/tcp.*{ALLOW}", notice)
     assert "filters nothing" in run(servers, "firewall-cmd --list-services", "node2")
-    assert run(servers, ALLOW, "node2").endswith("enforces its rules from now on\n")
+    assert run(servers, ALLOW, "node2").endswith("has started to enforce its rules\n")
     assert "hasim" not in run(servers, AUTH) + run(servers, "firewall-cmd --state; firewall-cmd --reload", "node2")
 
 
@@ -53,7 +53,7 @@ def test_authentication_through_a_fresh_firewall(servers: Session) -> None:
 )
 def test_enforcement_in_a_running_cluster(cluster: Session, line: str, is_blocked: bool) -> None:
     notice = run(cluster, line, "node2")
-    assert ("enforces its rules" in notice, ALLOW in notice) == (True, is_blocked)
+    assert ("enforce its rules" in notice, ALLOW in notice) == (True, is_blocked)
     run(cluster, "sleep 30")
     text = str(cluster.why("node2"))
     assert ("firewall on node2 blocks corosync (5405/udp) and pcsd (2224/tcp)" in text) == is_blocked
@@ -67,7 +67,7 @@ def test_why_names_the_firewall_of_a_peer_in_japanese() -> None:
 
 
 def test_crm_bootstrap_and_a_fresh_firewall(servers: Session) -> None:
-    assert "firewalld on node1 has filtered nothing" in run(servers, "crm cluster init -y")
+    assert "firewalld on node1 was not filtering traffic" in run(servers, "crm cluster init -y")
     assert "would block" not in run(servers, "crm cluster join -y -c node1", "node2")
 
 
@@ -78,7 +78,7 @@ def test_crm_joins_through_a_fresh_firewall(servers: Session) -> None:
 
 def test_placeholder_daemon_is_announced(cluster: Session) -> None:
     run(cluster, "dnf install -y squid nginx")
-    assert "squid.service is a placeholder that only listens on port 3128" in run(cluster, "systemctl start squid")
+    assert "squid.service is a placeholder that listens on port 3128" in run(cluster, "systemctl start squid")
     assert "placeholder" not in run(cluster, "systemctl stop squid; systemctl start nginx")
     assert "squid is a placeholder in hasim" in run(cluster, "pcs resource create proxy systemd:squid")
 

@@ -95,7 +95,7 @@ def test_arguments_describe_the_second_link(interface: str | list[str]) -> None:
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        ({"addresses": [f"10.0.0.{n}" for n in range(11, 15)]}, "another subnet"),
+        ({"addresses": [f"10.0.0.{n}" for n in range(11, 15)]}, "a different subnet"),
         ({"addresses": SECOND_LINK, "links": 1}, "links must be 2"),
         ({"interface": ["eth0", "eth0"]}, "second link"),
         ({"interface": ["eth0", "eth1", "eth2"]}, "interface"),

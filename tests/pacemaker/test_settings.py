@@ -163,7 +163,7 @@ def test_session_warns_about_its_initial_configuration(tmp_path: Path) -> None:
     text = "primitive app Dummy\nproperty stonith-enabled=false remove-after-stop=true"
     with pytest.warns(UserWarning, match="not simulated: remove-after-stop=true"):
         Session.from_config(text)
-    with pytest.warns(UserWarning, match="シミュレートしない設定: remove-after-stop=true"):
+    with pytest.warns(UserWarning, match="シミュレーション対象外の設定: remove-after-stop=true"):
         session = Session("two-servers", configure=text, lang="ja")
     session.save(tmp_path / "session.jsonl")
     assert "remove-after-stop=true" in run_simulated(["play", str(tmp_path / "session.jsonl")]).stderr

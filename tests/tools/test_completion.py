@@ -72,6 +72,6 @@ def test_help(scene: NodeCompletionSource) -> None:
     crm_mon = get_tool("crm_mon")
     assert crm_mon is not None
     assert get_help_at("crm_mon -1", 3, scene) == crm_mon.usage
-    assert get_help_at("crm_mon -1", 9, scene) == "-1  show one screen and end"
+    assert get_help_at("crm_mon -1", 9, scene) == "-1  show the status once and exit"
     assert get_help_at("crm_resource --node=node1 -M", 16, scene) == "--node  node name"
     assert get_help_at("nosuch -1", 3, scene) == ""

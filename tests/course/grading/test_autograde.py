@@ -55,12 +55,15 @@ def test_different_setup_is_rejected() -> None:
     right = json.loads(head)
     for other in ({"prepared": right["prepared"][2:]}, {"prepared": []}, {"scenario": "two-servers"}):
         text = "\n".join([json.dumps(right | other), *rest])
-        assert "it does not begin where the exercise begins" == grade_session("a", text).remark
+        assert "the session does not start from the exercise's initial state" == grade_session("a", text).remark
 
 
 def test_invalid_session_is_reported() -> None:
-    assert grade_session("a", "not a session").remark.startswith("no session: ")
-    assert "a session without an exercise" == grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark
+    assert grade_session("a", "not a session").remark.startswith("cannot be loaded: ")
+    assert (
+        "the session does not belong to an exercise"
+        == grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark
+    )
     unknown = '{"hasim": 1, "scenario": "tutorial", "exercise": "x/y"}\n'
     assert "no such exercise" == grade_session("a", unknown).remark
     assert grade_session("a", unknown + '{"wait": 1}\n' * 5001).remark.startswith("more than")
@@ -82,7 +85,10 @@ def test_forged_header_is_rejected(task: str, name: str) -> None:
     session = get_exercise(task).setup.create_session("en", task)
     head, *rest = session.dumps().splitlines()
     forged = json.dumps({**json.loads(head), name: FORGED[name]})
-    assert "it does not begin where the exercise begins" == grade_session("a", "\n".join([forged, *rest])).remark
+    assert (
+        "the session does not start from the exercise's initial state"
+        == grade_session("a", "\n".join([forged, *rest])).remark
+    )
 
 
 def test_solution_in_header_is_rejected() -> None:
@@ -103,7 +109,7 @@ def test_invalid_language_does_not_affect_grade(lang: object) -> None:
 
 def test_wrong_exam_number_is_rejected() -> None:
     text = get_exercise("exam/maintain", 7).setup.create_session("en", "exam/maintain").dumps()
-    assert grade_session("a", text).remark == "begun with another number of the exam than 1"
+    assert grade_session("a", text).remark == "the exam number is not 1"
     assert grade_session("a", text, exam=7).remark == ""
 
 

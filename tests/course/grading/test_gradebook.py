@@ -46,14 +46,14 @@ def test_remaining_misconception_is_listed() -> None:
 
 
 def test_learner_without_submission_has_row() -> None:
-    assert rows(LearnerGrades("jiro", (), ("nothing handed in",)))[1] == [
+    assert rows(LearnerGrades("jiro", (), ("nothing submitted",)))[1] == [
         "jiro",
         "",
         "",
         "0",
         "",
         "",
-        "nothing handed in",
+        "nothing submitted",
     ]
 
 

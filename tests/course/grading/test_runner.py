@@ -45,7 +45,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     )
     assert [grade.points for grade in learners["hanako"].grades] == [100]
     assert {name: learner.remarks for name, learner in learners.items()} == {
-        "endless": ("endless.jsonl: took more than 8 seconds of processor time",),
+        "endless": ("endless.jsonl: used more than 8 seconds of CPU time",),
         "greedy": learners["greedy"].remarks,
         "hanako": (),
         "latin": ("latin.jsonl: cannot be read: not text in a known encoding; save it as UTF-8",),
@@ -58,7 +58,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "CHILD", "import os; os._exit(9)")
-    assert class_of(tmp_path, hanako=session())["hanako"].remarks == ("hanako.jsonl: cannot be judged: status 9",)
+    assert class_of(tmp_path, hanako=session())["hanako"].remarks == ("hanako.jsonl: cannot be graded: status 9",)
 
 
 def test_modules_in_class_folder_are_not_imported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -69,7 +69,7 @@ def test_modules_in_class_folder_are_not_imported(tmp_path: Path, monkeypatch: p
 
 def test_session_without_exercise_is_ignored(tmp_path: Path) -> None:
     learners = class_of(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
-    assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing handed in",))
+    assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing submitted",))
 
 
 def test_endless_sessions_of_one_learner_are_cut_short(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -13,7 +13,7 @@ def panels(journey: Any) -> None:
     """Ask why, type a command, look at the events and go back: each tab follows the session."""
     page, lang = journey.page, journey.lang
     journey.open_tab("explain")
-    journey.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で動いています"}[lang])
+    journey.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
     journey.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")
     journey.runs("httpd", "node2")

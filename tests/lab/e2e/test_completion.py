@@ -59,7 +59,7 @@ def test_tab_completes_and_shift_tab_explains(journey: Any) -> None:
     page.wait_for_function(SOURCE, arg="%%on node1\ncrm resource move web")
 
     press(page, "%%on node1\ncrm_mon -1 --inactive", "Shift+Tab")
-    journey.shows(".jp-Tooltip", "resources that run nowhere")
+    journey.shows(".jp-Tooltip", "show inactive resources")
     journey.photograph("shift-tab")
     page.keyboard.press("Escape")
     page.wait_for_selector(".jp-Tooltip", state="detached")

@@ -56,7 +56,7 @@ def test_python_cells_are_left_alone(shell: InteractiveShell) -> None:
 def test_help_on_the_word_at_the_cursor(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     cell = "%%on node1\ncrm_mon -1 --inactive"
-    assert "resources that run nowhere" in completion.get_help(cell, len(cell) - 3)
+    assert "show inactive resources" in completion.get_help(cell, len(cell) - 3)
     assert "--fence-history" in completion.get_help(cell, len("%%on node1\ncrm_"))
     assert "rsc" in completion.get_help("%%on node1\ncrm resource move", len("%%on node1\ncrm resource mo"))
     assert completion.get_help("print(1)", 3) == ""

@@ -81,10 +81,10 @@ def test_a_panel_that_fails_says_so(start: Session) -> None:
 @pytest.mark.parametrize(
     ("line", "said", "statement"),
     [
-        ("crm resource stop vip", "fencing was requested to be stopped", "meta target-role=Stopped"),
+        ("crm resource stop vip", "vip is disabled", "meta target-role=Stopped"),
         (
             "crm configure property stop-all-resources=true",
-            "asks for everything to be stopped",
+            "all resources are disabled",
             "stop-all-resources=true",
         ),
     ],
@@ -96,9 +96,9 @@ def test_what_stops_a_resource_is_named_with_its_statement(
     session.run("node1", line)
     session.settle()
     text = plain(render_answer(session, "vip", "en"))
-    first, _, shown = text.partition("What shows it:")
+    first, _, shown = text.partition("Evidence:")
     assert said in first
-    assert statement in shown.partition("What helps:")[0]
+    assert statement in shown.partition("Possible fixes:")[0]
 
 
 def test_without_a_gateway_the_rule_is_named(start: Session) -> None:
@@ -106,7 +106,7 @@ def test_without_a_gateway_the_rule_is_named(start: Session) -> None:
     session.fault("host-down", host="192.168.0.1")
     session.settle()
     assert session.running()["vip"] == []
-    text = plain(render_answer(session, "httpd", "en")).partition("What shows it:")[2]
+    text = plain(render_answer(session, "httpd", "en")).partition("Evidence:")[2]
     assert "location web_location web rule -inf: not_defined default_ping_set" in text
 
 
@@ -172,7 +172,7 @@ def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
     view._node.value = "node2"
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
-    assert "httpd is on node2, or will be" in plain(view._page.value)
+    assert "httpd is already running or about to start on node2" in plain(view._page.value)
 
 
 def test_in_japanese_nothing_is_left_in_english() -> None:
@@ -218,7 +218,7 @@ def test_the_answer_speaks_the_tools_of_the_class(
 def test_explains_the_requested_name_until_another_resource_is_selected(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
     panel = board.view.panels.open("why")
-    assert "httpd failed too often on node1" in plain(panel._answer.value)
+    assert "httpd reached its migration threshold on node1" in plain(panel._answer.value)
     board.standby("node1")
     board.why("node1")
     assert "standby" in plain(panel._answer.value)

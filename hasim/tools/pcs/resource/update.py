@@ -38,7 +38,10 @@ Pairs = list[tuple[str, str]]
     options="-f --wait --force --agent-validation",
 )
 def update(run: Invocation, words: list[str]) -> None:
-    """Change a resource's parameters, operations, and meta-attributes, or a clone's options. Empty values remove them."""
+    """Change a resource's parameters, operations, and meta-attributes, or a clone's options.
+
+    An empty value removes one.
+    """
     if not words:
         raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith update")
