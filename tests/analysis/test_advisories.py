@@ -82,7 +82,7 @@ def test_address_is_misplaced_initially() -> None:
     homes = "location home vip 200: a\nlocation main ms-db rule $role=Master 2000: #uname eq b\n"
     (advisory,) = collect_advisories(WRITERS + homes)
     assert not advisory.trace.events
-    assert "Without any fault: vip is on a while ms-db is promoted on b" in advisory.describe("en")
+    assert "Even without a fault: vip runs on a while ms-db is promoted on b" in advisory.describe("en")
 
 
 def test_read_only_address_is_not_reported() -> None:

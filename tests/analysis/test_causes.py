@@ -42,12 +42,12 @@ def check(monkeypatch: pytest.MonkeyPatch, text: str, *faults: Disturbance) -> s
 
 def test_fencing_level_with_unknown_device(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, f"{BASE}{APP}fencing_topology a: power,pover b: power", POWER_LOSS)
-    assert "does not exist, is disabled or cannot fence it (pover)" in report
+    assert "is missing, disabled, or unable to fence it (pover)" in report
 
 
 def test_lost_tie_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, build_sbd_script("a b", "stonith-watchdog-timeout=10"), POWER_LOSS)
-    assert "auto_tie_breaker does not favor this half" in report
+    assert "auto_tie_breaker favors the other half" in report
     assert "Prevention (tested): a quorum device" in report
 
 
@@ -78,12 +78,15 @@ def test_missing_ordering_is_the_cause(monkeypatch: pytest.MonkeyPatch) -> None:
     ("text", "expected"),
     [
         (GROUP + ORDER + COLOCATION, []),
-        (GROUP + ORDER, ["no colocation keeps these with the storage that they need: fs (drbd)"]),
-        (GROUP + COLOCATION, ["no ordering starts these after the storage that they need: fs (drbd)"]),
+        (GROUP + ORDER, ["these resources have no colocation constraint with the storage that they need: fs (drbd)"]),
+        (
+            GROUP + COLOCATION,
+            ["these resources have no ordering constraint with the storage that they need: fs (drbd)"],
+        ),
         ("order o Mandatory: disks:promote fs:start db:start\ncolocation c inf: ( db fs ) disks:Master", []),
         (
             "order o Mandatory: disks:promote fs:start\ncolocation c inf: ( db fs ) disks:Master",
-            ["no ordering starts these after the storage that they need: db (fs)"],
+            ["these resources have no ordering constraint with the storage that they need: db (fs)"],
         ),
     ],
 )

@@ -149,8 +149,10 @@ def test_inactive_service_is_diagnosed(tmp_path: Path, capsys: pytest.CaptureFix
     path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 2
     output = " ".join(capsys.readouterr().out.split())
-    assert "Not checked, because it runs nowhere to begin with: vip." in output
-    assert "Why: vip runs nowhere: no fence device is configured" in output
+    assert "Not checked (not running before any fault): vip." in output
+    assert (
+        "Cause: vip is not running: fencing is enabled (stonith-enabled), but no fence device is configured" in output
+    )
     assert output.startswith("INCONCLUSIVE")
     main(["check", str(path), "--seconds", "0", "--format", "junit"])
     assert ElementTree.fromstring(capsys.readouterr().out)[0].get("failures") == "1"
@@ -167,7 +169,7 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
     path.write_text(f"{ONE_SERVICE}{volumes}{files}colocation together inf: files volumes\n", encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 1
     output = " ".join(capsys.readouterr().out.split())
-    assert "What helps (tried): let files start only where volumes is" in output
+    assert "Fix (tested): colocate files with volumes" in output
 
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
@@ -197,7 +199,7 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
     assert [entry.finding for entry in report.findings] == serial.list_findings()
     assert report.result.failures
     assert not any(entry.cause for entry in report.findings)
-    assert any("not worked out" in words for words in report.describe_limits("en"))
+    assert any("skipped because the check timed out" in words for words in report.describe_limits("en"))
 
 
 def test_invalid_baseline_is_named(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -106,8 +106,8 @@ def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFi
     new.write_text(BANNED, encoding="utf-8")
     assert main(["check", str(old), str(new), "--save", str(folder)]) == 1
     printed = capsys.readouterr().out
-    assert printed.startswith("FAIL: This change makes 2 things worse and ")
-    assert "a loses power: web moved to b after" in printed
+    assert printed.startswith("FAIL: The new configuration has 2 regressions and ")
+    assert "a loses power (affects web). Before: failover to b after" in printed
     files = sorted(folder.iterdir())
     assert len(files) == 2
     assert Session.load(str(files[0])).running()["vip"] == []
@@ -118,7 +118,7 @@ def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFi
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     assert suite.get("failures") == "2"
     assert main(["check", str(old), str(old)]) == 0
-    assert capsys.readouterr().out.startswith("PASS: This change makes nothing worse and nothing better.")
+    assert capsys.readouterr().out.startswith("PASS: The new configuration has no regressions or improvements.")
 
 
 def test_japanese_output_fits_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

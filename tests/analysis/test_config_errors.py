@@ -109,11 +109,11 @@ def test_misspelled_agent_is_a_gap(agent: str, suggestion: str) -> None:
     [
         ("property stonith-enabled=false", "fencing is disabled"),
         ("property stonith-enabld=false", "ignores them: stonith-enabld=false"),
-        ("property no-quorum-policy=ignor", "ignores them: no-quorum-policy=ignor"),
+        ("property no-quorum-policy=ignor", "misspelled settings: no-quorum-policy=ignor"),
         ("rsc_defaults migration-treshold=1 is-managed=ture", "migration-treshold=1, is-managed=ture"),
         ("fencing_topology a: power powr", "do not exist: powr"),
         ("location lost app 5: c", "no effect: lost (c)"),
-        ("primitive off Dummy meta target-role=Stopped", "disabled: off"),
+        ("primitive off Dummy meta target-role=Stopped", "not checked: off"),
         ("primitive web systemd:ngnix", "every node: ngnix"),
     ],
 )
@@ -128,7 +128,7 @@ def test_correct_configuration_has_no_remarks() -> None:
 
 def test_report_names_initial_node() -> None:
     output = run_check(parse_config(BASE), CheckOptions(0), None, lambda seconds: lambda: True, lambda text: None)
-    assert "Start: app (b)." in output.text
+    assert "Initial placement: app (b)." in output.text
 
 
 def test_disabled_fence_device_is_the_cause() -> None:
@@ -157,7 +157,7 @@ def test_fence_device_must_not_target_another_node(devices: list[str], count: in
 
 @pytest.mark.parametrize(
     ("setting", "expected"),
-    [("10", "shorter than SBD_WATCHDOG_TIMEOUT (30 s)"), ("0", "SBD alone needs stonith-watchdog-timeout")],
+    [("10", "shorter than SBD_WATCHDOG_TIMEOUT (30 s)"), ("0", "watchdog-only SBD requires stonith-watchdog-timeout")],
 )
 def test_watchdog_timeout_is_the_cause(setting: str, expected: str) -> None:
     config = parse_config(
@@ -186,14 +186,17 @@ def test_duplicate_address_is_an_error() -> None:
         if summary.outages and summary.event.kind == "fails"
     )
     (diagnosis,) = search.diagnose(search.list_findings()[-1:], "en")
-    assert "exists before any fault" in diagnosis.cause
+    assert "exists even without a fault" in diagnosis.cause
 
 
 def test_offline_node_is_named() -> None:
     session = parse_config(BASE).create_session()
     session.run("a", "systemctl stop pacemaker")
     session.settle()
-    assert "already offline in this CIB: a" in parse_config(session.run("b", "cibadmin -Q").stdout).list_assumptions()
+    assert (
+        "these nodes are already offline in the CIB: a"
+        in parse_config(session.run("b", "cibadmin -Q").stdout).list_assumptions()
+    )
 
 
 def test_either_winner_of_fence_race_promotes() -> None:

@@ -86,11 +86,11 @@ def network_faults(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("text", "conf", "status", "expected"),
     [
-        (SWITCH, "", 2, "Fence race"),
-        (BOARDS.format("", ""), "", 1, "Fence race"),
+        (SWITCH, "", 2, "A fence race"),
+        (BOARDS.format("", ""), "", 1, "A fence race"),
         (f"{SWITCH} pcmk_delay_max=15", "", 0, "token 3000 ms"),
         (SWITCH, format_conf("token: 9000", DEVICE), 0, "token 9000 ms, links 1, qdevice arbiter"),
-        (SWITCH, format_conf(links=2), 1, "Prevention (tested): an ocf:pacemaker:ping clone"),
+        (SWITCH, format_conf(links=2), 1, "Prevention (tested): add an ocf:pacemaker:ping clone"),
         (f"{SWITCH} pcmk_delay_max=15".replace("apc", "acp"), "", 2, "unknown fence agent fence_acp"),
     ],
     ids=["race", "race-and-failure", "delay", "qdevice", "two-links", "misspelled"],

@@ -245,7 +245,7 @@ def test_slow_monitor_delays_recovery_and_is_named(interval: int) -> None:
     assert outcome.verdict is ServiceVerdict.RECOVERS
     assert 0 < (outcome.downtime or 0) <= interval + 1
     advisories = [item.describe("en") for batch in search.iter_advisories() for item in batch]
-    assert any(f"next monitor of addr, for up to {interval} s" in text for text in advisories)
+    assert any(f"for up to {interval} s, until the next monitor operation of addr" in text for text in advisories)
 
 
 def test_slow_ping_monitor_does_not_hide_an_outage() -> None:
@@ -268,7 +268,7 @@ def test_missing_monitor_for_the_promoted_role_is_the_cause() -> None:
     diagnosis = diagnose(
         f"{UNFENCED}{database}location first dbs role=Promoted 100: a\n", Disturbance("fails", "a", "db")
     )
-    assert "no monitor for its promoted role" in diagnosis.cause
+    assert "no monitor operation for its promoted role" in diagnosis.cause
     assert "db:Promoted" in diagnosis.prevention
 
 

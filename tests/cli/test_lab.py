@@ -68,7 +68,7 @@ def test_the_originals_are_left_alone(opened: list[tuple[Path, str]]) -> None:
 def test_an_unknown_lesson_is_named(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["lab", "knitting"]) == 64
     names = ", ".join(notebooks.list_lessons("en"))
-    assert capsys.readouterr().err == f"hasim: There is no lesson 'knitting'; the lessons are {names}.\n"
+    assert capsys.readouterr().err == f"hasim: There is no lesson 'knitting'. Choose from: {names}.\n"
     assert opened == []
 
 

@@ -129,7 +129,7 @@ def test_a_broken_cib_file_is_named(
 def test_an_unknown_dialect_is_named(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_DIALECT", "9")
     assert 64 == main(["crm_mon", "-1"])
-    assert "unknown dialect '9'; known are 1.1, 2.1, 3.0" in only_line(capsys)
+    assert "unknown dialect '9'; choose from: 1.1, 2.1, 3.0" in only_line(capsys)
 
 
 def test_what_is_not_modelled_is_refused_by_name(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
@@ -201,7 +201,7 @@ def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -
     assert heading.startswith("learner,failover/bring-back,total,")
     assert hanako.startswith("hanako,0,0,failover/bring-back: counted-forever")
     assert taro.startswith("taro,,0,")
-    assert "taro.jsonl: no session: " in taro
+    assert "taro.jsonl: cannot be loaded: " in taro
     assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv")]) == 0
     assert text == (tmp_path / "grades.csv").read_text(encoding="utf-8")
     assert main(["grade", str(tmp_path / "nowhere")]) == 66
@@ -227,7 +227,7 @@ def test_a_table_that_cannot_be_written_is_printed(tmp_path: Path, capsys: pytes
     assert main(["grade", str(tmp_path / "class"), "--exam", "7", "-o", str(tmp_path / "no" / "grades.csv")]) == 73
     rows = capsys.readouterr().out.removeprefix("\ufeff").splitlines()
     assert rows[0].startswith("learner,exam/build,exam/find,exam/protect,exam/maintain,total")
-    assert rows[1] == "hanako,,,,,0,,,nothing handed in"
+    assert rows[1] == "hanako,,,,,0,,,nothing submitted"
 
 
 def test_no_session_steers_the_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

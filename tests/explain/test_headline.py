@@ -20,31 +20,31 @@ FAILED = build_history("d", ("monitor", 7))
             build_primitive("d"),
             {"n1": FAILED, "n2": ""},
             "d",
-            "d is to be restarted on n1: its monitor failed on n1 (not running).",
+            "d will be restarted on n1: its monitor operation failed on n1 (not running).",
             id="the restart is still to come",
         ),
         pytest.param(
             GROUP,
             {"n1": FAILED + build_history("e"), "n2": ""},
             "e",
-            "e is to be restarted on n1: the monitor of d failed on n1 (not running); e starts only after d.",
+            "e will be restarted on n1: the monitor operation of d failed on n1 (not running); e starts only after d.",
             id="the failure is that of another resource",
         ),
         pytest.param(
             GROUP,
             {"n1": build_history("e"), "n2": ""},
             "e",
-            "e is to be restarted on n1: d is to start on n1; e starts only after d.",
+            "e will be restarted on n1: d will start on n1; e starts only after d.",
             id="another resource starts first",
         ),
         pytest.param(
-            build_primitive("d"), {"n1": ""}, "d", "d is to start on n1: there is no other node.", id="a single node"
+            build_primitive("d"), {"n1": ""}, "d", "d will start on n1: there is no other node.", id="a single node"
         ),
         pytest.param(
             CLONE,
             {"n1": build_history("d"), "n2": ""},
             "c",
-            "d is to start on n2: every node is to have an instance of it.",
+            "d will start on n2: it is a clone with an instance on every node.",
             id="one more instance of a clone",
         ),
     ],
@@ -56,7 +56,7 @@ def test_planned_action_and_cause(resources: str, histories: dict[str, str], abo
 def test_move_is_explained_by_ban_on_old_node() -> None:
     failures = {("n1", "fail-count-d#monitor_10000"): "1", ("n1", "last-failure-d#monitor_10000"): str(NOW)}
     cib = build_cluster(build_primitive("d"), {"n1": FAILED, "n2": ""}, {"migration-threshold": "1"}, failures)
-    cause = "d is to leave n1 for n2: d failed too often on n1 (fail count 1, migration-threshold 1)."
+    cause = "d will move from n1 to n2: d reached its migration threshold on n1 (fail count 1, migration-threshold 1)."
     assert explain_resource(cib, NOW, "d").cause == cause
 
 
@@ -67,7 +67,7 @@ def test_planned_promotion() -> None:
     )
     assert (
         explain_resource(cib, NOW, "c").cause
-        == "d is to be promoted on n2: promotion score set by the resource agent (10)."
+        == 'd will be promoted on n2: its score comes mainly from "promotion score set by the resource agent" (10).'
     )
 
 
@@ -75,11 +75,11 @@ def test_planned_stop_of_clone_instance() -> None:
     cib = build_cluster(
         CLONE, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "standby"): "on"}
     )
-    assert explain_resource(cib, NOW, "d:1").cause == "d is to be stopped on n2: n2 is in standby."
+    assert explain_resource(cib, NOW, "d:1").cause == "d will be stopped on n2: n2 is in standby."
 
 
 def test_failed_stop_of_other_member_is_named() -> None:
     stuck = build_history("d") + build_history("e", ("stop", 1))
     explanation = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
-    assert "the stop of e failed on n1" in explanation.cause
-    assert explanation.cause.startswith("d is to be stopped on n1 and cannot be")
+    assert "the stop operation of e failed on n1" in explanation.cause
+    assert explanation.cause.startswith("d needs to stop on n1, but the cluster cannot stop it")

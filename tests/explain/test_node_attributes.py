@@ -64,16 +64,16 @@ def test_recorded_value_is_kept() -> None:
 )
 def test_attribute_of_an_unknown_agent_is_undetermined(rule: str) -> None:
     config = parse_config(configure("ocf:acme:watcher", rule))
-    assert any("cannot know the node attribute ready" in line for line in config.list_warnings())
+    assert any("the value of the node attribute ready is unknown" in line for line in config.list_warnings())
     for explanation in (config.create_session().why("app"), config.create_explainer().why("app")):
-        assert explanation.cause.startswith("hasim cannot tell whether app would run")
+        assert explanation.cause.startswith("hasim cannot determine whether app would run")
         assert "ready" in explanation.cause
         assert explanation.remedies == ()
 
 
 def test_rule_is_blamed_without_a_stub() -> None:
     session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
-    assert session.why("app").cause.startswith("app runs nowhere: ready is not set")
+    assert session.why("app").cause.startswith("app is not running: ready is not set")
 
 
 def test_check_is_inconclusive_with_an_unknown_attribute(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -47,15 +47,17 @@ PROBLEMS = (
         "no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"
     ),
     ProblemCase("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
-    ProblemCase("maintenance", DUMMY, "d", "n1 is in maintenance", "end the maintenance", ("crm node maintenance n1",)),
-    ProblemCase("disabled", DUMMY, "d", "target-role=Stopped", "ask for d to run", ("crm resource stop d",)),
+    ProblemCase(
+        "maintenance", DUMMY, "d", "n1 is in maintenance", "take n1 out of maintenance", ("crm node maintenance n1",)
+    ),
+    ProblemCase("disabled", DUMMY, "d", "target-role=Stopped", "enable d", ("crm resource stop d",)),
     ProblemCase("ticket", f"primitive d Dummy\nrsc_ticket t T: d\n{NO_FENCING}", "d", "ticket T", "grant the ticket T"),
     ProblemCase(
         "utilization",
         "primitive d Dummy utilization cpu=4\nproperty stonith-enabled=false placement-strategy=utilization",
         "d",
-        "too little cpu",
-        "more capacity",
+        "enough cpu capacity",
+        "increase the capacity",
     ),
     ProblemCase(
         "health",
@@ -73,23 +75,23 @@ PROBLEMS = (
         f"primitive a Dummy\nprimitive b Dummy\ncolocation c inf: b a\nlocation l a -inf: n1\nlocation m b -inf: n2\n"
         f"{NO_FENCING}",
         "b",
-        "the constraint l keeps a off n1",
+        "the constraint l bans a from n1",
         "remove the constraint",
     ),
     ProblemCase(
         "a lost node that no device knows",
         "primitive d Dummy\n" + DEVICE.format(hosts="other"),
         "d",
-        "no fence device knows that name (f)",
-        "have the fence device f know n1",
+        "no fence device lists it as a target (f)",
+        "add n1 to the targets of the fence device f",
         (LOST,),
     ),
     ProblemCase(
         "a device that may not be used",
         "primitive d Dummy\n" + DEVICE.format(hosts="n1 n2") + "location l f -inf: n1\nlocation m f -inf: n2",
         "d",
-        "(f) is allowed on none of the nodes",
-        "make sure on the spot",
+        "(f) is banned from all remaining nodes",
+        "verify that n1 is powered off",
         (LOST,),
     ),
     ProblemCase(
@@ -97,7 +99,7 @@ PROBLEMS = (
         f"primitive a Dummy meta target-role=Stopped\nprimitive b Dummy\ngroup g a b\n{NO_FENCING}",
         "b",
         "a is disabled",
-        "ask for a to run",
+        "enable a",
     ),
 )
 
@@ -117,7 +119,7 @@ def test_unsafe_remedy_is_omitted_if_safe_one_exists() -> None:
     session = ProblemCase("", configure, "", "").session()
     offered = [str(remedy) for remedy in (*session.remedies("app"), *session.remedies("app", "n1"))]
     assert offered
-    assert not any("constraint" in text for text in offered)
+    assert not any("remove the constraint" in text for text in offered)
 
 
 def test_earlier_moment_can_be_explained() -> None:
@@ -128,7 +130,7 @@ def test_earlier_moment_can_be_explained() -> None:
     session.settle()
     assert "vip runs on node1" in session.why("vip", moment=0).cause
     assert "node1 is in standby" in session.why("vip", moment=2).cause
-    assert "reason then: node1 is in standby" in session.why("vip").cause
+    assert "reason at that time: node1 is in standby" in session.why("vip").cause
 
 
 def test_actual_placement_is_reported_during_split_brain() -> None:
@@ -136,8 +138,8 @@ def test_actual_placement_is_reported_during_split_brain() -> None:
     session.settle()
     session.fault("cut", between=["n1", "n2"])
     session.settle()
-    assert session.why("d").cause.endswith("In truth it runs on n1 and n2.")
-    assert "the network between them is cut" in session.why("n2").cause
+    assert session.why("d").cause.endswith("It is actually running on n1 and n2.")
+    assert "because of a network partition" in session.why("n2").cause
     assert session.remedies("n2") == []
 
 
@@ -162,7 +164,7 @@ def test_diagnose_lists_all_problems(lang: str) -> None:
 
 @pytest.mark.parametrize(
     ("operation", "expected"),
-    [("op monitor interval=3600", "the monitor of b runs only every 3600 s"), ("", "no recurring monitor checks b")],
+    [("op monitor interval=3600", "b is monitored only every 3600 s"), ("", "b has no recurring monitor operation")],
 )
 def test_undetected_failure_is_not_explained_by_scores(operation: str, expected: str) -> None:
     session = Session.from_config(
@@ -170,4 +172,4 @@ def test_undetected_failure_is_not_explained_by_scores(operation: str, expected:
         "group both a b meta resource-stickiness=3000"
     )
     session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
-    assert session.why("both").cause == f"b is down on node1, and the cluster has not noticed yet: {expected}."
+    assert session.why("both").cause == f"b is down on node1, but the cluster has not detected this yet: {expected}."

@@ -15,7 +15,7 @@ def test_explanation_agrees_with_cluster_decision() -> None:
     session = Session("two-servers", timezone="Asia/Tokyo", start=start, configure=statements)
     session.settle()
     assert session.running() == {"d": []}
-    assert session.why("d").cause.startswith("d runs nowhere: the constraint l keeps d off")
+    assert session.why("d").cause.startswith("d is not running: the constraint l bans d from")
     assert session.why("d", "node1").score == -1_000_000
     assert set(session.scores()["score"]) == {-1_000_000}
     assert [explanation.subject for explanation in session.diagnose()] == ["d"]

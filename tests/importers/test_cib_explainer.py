@@ -34,7 +34,7 @@ def broken(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_recorded_status_is_used(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["why", str(broken), "httpd"]) == 0
     first = capsys.readouterr().out.splitlines()[0]
-    assert "httpd failed too often on node1" in first
+    assert "httpd reached its migration threshold on node1" in first
     assert "node2 is in standby" in first
 
 
@@ -64,7 +64,7 @@ def list_findings(session: Session, name: str = "") -> list[str]:
 
 
 def test_healthy_cluster_is_all_well() -> None:
-    assert list_findings(Session("tutorial")) == ["Everything is as the configuration asks for."]
+    assert list_findings(Session("tutorial")) == ["Everything is as configured."]
 
 
 @pytest.mark.parametrize(
@@ -94,8 +94,8 @@ def test_failed_member_is_explained_for_its_group() -> None:
         if isinstance(record, TransitionRecord) and "Recover" in " ".join(forecast_transition(record.cib).actions)
     )
     for name in ("", "web"):
-        assert CibExplainer(failed).format_lines(name)[0].startswith("httpd is to be restarted on node1: its monitor")
-    assert list_findings(session) == ["The monitor of httpd failed on node1 (not running)."]
+        assert CibExplainer(failed).format_lines(name)[0].startswith("httpd will be restarted on node1: its monitor")
+    assert list_findings(session) == ["The monitor operation of httpd failed on node1 (not running)."]
 
 
 def test_fail_count_and_pending_operation_are_listed() -> None:
@@ -106,7 +106,7 @@ def test_fail_count_and_pending_operation_are_listed() -> None:
     slow = Session.from_config("property stonith-enabled=false\nprimitive app ocf:pacemaker:Dummy params op_sleep=9")
     slow.run("node1", "crm resource stop app")
     slow.wait(2)
-    assert "The stop of app on node1 has not finished." in list_findings(slow)
+    assert "The stop operation of app on node1 has not finished." in list_findings(slow)
 
 
 @pytest.mark.parametrize(
@@ -124,15 +124,15 @@ def test_fail_count_and_pending_operation_are_listed() -> None:
 def test_file_without_status_has_no_invented_cause(text: str) -> None:
     explainer = parse_config(f"node 1: a\nnode 2: b\nproperty stonith-enabled=false\n{text}").create_explainer()
     [line] = explainer.format_lines()
-    assert line.startswith("The file has no status section, so hasim cannot tell")
+    assert line.startswith("The file has no status section, so the state of the cluster is unknown")
     cause = explainer.why("app").cause
     assert cause.startswith("app would run")
     assert not re.search("promotion score|stickiness|offline", cause)
-    assert explainer.why("a").cause.startswith("hasim cannot tell the state of a")
+    assert explainer.why("a").cause.startswith("The state of a is unknown")
 
 
 def test_ticket_and_watchdog_without_status() -> None:
     text = "property stonith-watchdog-timeout=10\nprimitive app Dummy\nrsc_ticket t site: app"
     cause = parse_config(text).create_explainer().why("app").cause
-    assert cause.startswith("hasim cannot tell whether app would run: it needs the ticket site")
+    assert cause.startswith("hasim cannot determine whether app would run: it needs the ticket site")
     assert "fence device" not in cause

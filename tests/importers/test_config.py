@@ -114,7 +114,7 @@ def test_too_many_instances_are_static(resources: str, key: str) -> None:
     assert before.moved == ()
     (place,) = before.before["a"]
     assert place not in config.forecast(down=(place,)).after["a"]
-    with pytest.raises(ConfigImportError, match="only decided about"):
+    with pytest.raises(ConfigImportError, match="only the scheduler can evaluate it"):
         config.create_session()
     assert_notes_translate(config)
 

@@ -136,7 +136,7 @@ def test_unsupported_formats_are_named(data: str | bytes, key: str) -> None:
 
 
 def test_oversized_input_is_rejected() -> None:
-    with pytest.raises(ConfigImportError, match=r"it has 50\.0 MiB"):
+    with pytest.raises(ConfigImportError, match=r"too large \(50\.0 MiB"):
         parse_config(b"<cib>" + b" " * (50 * 2**20 - 5))
 
 
@@ -205,5 +205,5 @@ def test_compressed_input_is_size_limited() -> None:
         assert parse_config(pack(XML.encode())).cib == parse_config(XML).cib
         with pytest.raises(ConfigImportError, match="MiB"):
             parse_config(pack(b" " * (MAX_BYTES + 1)))
-        with pytest.raises(ConfigImportError, match="cannot unpack"):
+        with pytest.raises(ConfigImportError, match="compression format is not supported"):
             parse_config(pack(XML.encode())[:-9])

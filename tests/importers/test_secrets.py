@@ -133,9 +133,9 @@ def test_invalid_id_is_rejected(text: str, schema: str) -> None:
         hostile = empty.with_section(Element(section, {}, (Element(tag, {"id": text, "class": "lsb", "type": "x"}),)))
         if "\x1b" in text:
             continue  # Not a valid XML character.
-        with pytest.raises(ConfigImportError, match=f"<{tag}> has the id"):
+        with pytest.raises(ConfigImportError, match=f"<{tag}> has the invalid ID"):
             parse_config(hostile.text())
-        with pytest.raises(CibError, match=f"<{tag}> has the id"):
+        with pytest.raises(CibError, match=f"<{tag}> has the invalid ID"):
             Session("two-servers", cib=hostile.text())
     with pytest.raises(ConfigImportError):
         parse_config(f"primitive {text} Dummy")

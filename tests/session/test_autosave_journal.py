@@ -105,7 +105,7 @@ def test_play_warns_about_truncated_line(tmp_path: Path, capsys: pytest.CaptureF
     assert main(["play", str(path)]) == 0
     output = capsys.readouterr()
     assert "node1" in output.out
-    assert "its last line is cut off" in output.err
+    assert "the last line is truncated" in output.err
 
 
 def test_other_corruption_raises() -> None:

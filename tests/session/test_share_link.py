@@ -79,13 +79,13 @@ def test_line_wrapping_is_tolerated() -> None:
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("", "no link to a session"),
-        ("hello", "no link to a session"),
-        ("hasim1.", "cut off"),
-        ("hasim1.abcdef", "cut off"),
+        ("", "not a session link"),
+        ("hello", "not a session link"),
+        ("hasim1.", "truncated"),
+        ("hasim1.abcdef", "truncated"),
         ("hasim7.abcdef.abcdef", "version 7"),
         ("hasim99999999999999999999.abcdef.abcdef", "version 999999999,"),
-        ("hasim1.abcdef.abcdef", "check sum"),
+        ("hasim1.abcdef.abcdef", "checksum"),
     ],
 )
 def test_error_messages(text: str, said: str) -> None:
@@ -118,7 +118,7 @@ def test_oversized_session_reports_length() -> None:
     session = Session("bare")
     for number in range(200):
         session.write("node1", "/root/x", sha512(str(number).encode()).hexdigest() * 3)
-    with pytest.raises(LinkError, match=rf"it would have \d+ characters, at most {MAX_CHARACTERS}"):
+    with pytest.raises(LinkError, match=rf"\d+ characters; the limit is {MAX_CHARACTERS}"):
         session.to_link()
 
 
@@ -126,7 +126,7 @@ def test_play_accepts_link(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["play", KNOWN]) == 0
     assert "crm node standby node1" in capsys.readouterr().out
     assert main(["play", KNOWN[:-3]]) == 65
-    assert "cut off" in capsys.readouterr().err
+    assert "truncated" in capsys.readouterr().err
 
 
 def test_is_link() -> None:

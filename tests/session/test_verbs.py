@@ -151,7 +151,7 @@ def test_undo_reverts_a_whole_verb() -> None:
         (lambda session: session.why("htpd"), "Did you mean 'httpd'"),
         (lambda session: session.why("httpd", "nod2"), "Did you mean 'node2'"),
         (lambda session: session.why("httpd", lang="jp"), "Unknown language"),
-        (lambda session: session.why("httpd", moment=5), "no moment 5"),
+        (lambda session: session.why("httpd", moment=5), "moment=5 is out of range"),
         (lambda session: session.remedies("httpd", "node9"), "Unknown node"),
         (lambda session: session.fault("poweroff", node="node1"), "Did you mean 'power-off'"),
         (lambda session: session.fault("unplug"), "needs the keyword 'node'"),

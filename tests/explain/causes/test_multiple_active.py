@@ -12,9 +12,9 @@ from tests.explain.cib_builders import NOW, build_cluster, build_history, build_
 @pytest.mark.parametrize(
     ("response", "fate"),
     [
-        ("stop_start", "d is to be stopped on n1 and n2, then started on n1 only"),
-        ("stop_unexpected", "d is to be stopped on n2 and stays on n1"),
-        ("stop_only", "d is to be stopped on n1 and n2"),
+        ("stop_start", "d will be stopped on n1 and n2 and then started only on n1"),
+        ("stop_unexpected", "d will be stopped on n2 and keep running on n1"),
+        ("stop_only", "d will be stopped on n1 and n2"),
         ("block", "d is blocked"),
     ],
 )

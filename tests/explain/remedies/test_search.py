@@ -43,7 +43,7 @@ def test_side_effects_are_listed() -> None:
     )
     result = find_remedies(document, NOW, "a", "n2")
     assert [effect.describe() for effect in result.remedies[0].effects] == ["b moves from n1 to n2"]
-    assert [effect.describe("ja") for effect in result.remedies[0].effects] == ["b は n1 から n2 へ移る"]
+    assert [effect.describe("ja") for effect in result.remedies[0].effects] == ["b が n1 から n2 へ移動"]
 
 
 def test_offline_node_can_be_started() -> None:

@@ -148,7 +148,7 @@ def test_satisfied_placement_has_no_remedies(start: Session) -> None:
     result = search(start, "httpd", "node1")
     assert result.is_satisfied
     assert result.remedies == ()
-    assert result.format_notes() == ["httpd is on node1, or will be, as it is."]
+    assert result.format_notes() == ["httpd is already running or about to start on node1."]
 
 
 def test_preference_score_is_minimal(states: dict[str, Session]) -> None:
