@@ -48,7 +48,7 @@ def test_fencing_level_with_unknown_device(monkeypatch: pytest.MonkeyPatch) -> N
 def test_lost_tie_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, build_sbd_script("a b", "stonith-watchdog-timeout=10"), POWER_LOSS)
     assert "auto_tie_breaker favors the other half" in report
-    assert "Prevention (tested): a quorum device" in report
+    assert "Prevention (tested): add a quorum device" in report
 
 
 def test_ignored_quorum_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -108,7 +108,7 @@ def test_misspelled_agent_is_a_gap(agent: str, suggestion: str) -> None:
     ("text", "expected"),
     [
         ("property stonith-enabled=false", "fencing is disabled"),
-        ("property stonith-enabld=false", "ignores them: stonith-enabld=false"),
+        ("property stonith-enabld=false", "misspelled settings: stonith-enabld=false"),
         ("property no-quorum-policy=ignor", "misspelled settings: no-quorum-policy=ignor"),
         ("rsc_defaults migration-treshold=1 is-managed=ture", "migration-treshold=1, is-managed=ture"),
         ("fencing_topology a: power powr", "do not exist: powr"),

@@ -43,7 +43,7 @@ def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
     assert len(explained) < len(cuts) / 2
     output = format_text(report, "en")
     assert f"(and {len(report.findings) - 1} similar cases)" in " ".join(output.split())
-    assert output.count("Why:") == 1
+    assert output.count("Cause:") == 1
     assert len(output.splitlines()) <= 40
     assert format_text(report, "en", verbose=True).count("Same cause:") == len(report.findings) - 1
     data = json.loads(format_json(report, "en"))

@@ -164,7 +164,7 @@ def commit_config(stage: MutableCluster, cib: Cib) -> None:
         raise ValueError("the cluster for this scenario failed to start")
     for element in find_invalid_ids(cib.configuration):
         raise CibError(
-            f"<{element.tag}> has the id {element.id!r}: an id may contain only letters, digits, '.', '-', and '_'"
+            f"<{element.tag}> has the invalid ID {element.id!r}: use only letters, digits, '.', '-', and '_'"
         )
     reject_unsupported(cib, stage.machines[first], stage.stub_agents)
     update_configuration(stage, first, cib, "cibadmin", "root", rejoin=False)  # A restored status is current.
