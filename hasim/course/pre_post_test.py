@@ -85,10 +85,10 @@ def _ask_about_threshold(name: str, is_post_test: bool) -> QuizExercise:
     change = _run_commands("crm resource meta web set migration-threshold 5") if is_post_test else ()
     return _build_quiz(
         name,
-        Message("How often may it fail?"),
+        Message("Repeated failures"),
         Message(
-            "`migration-threshold` is {limit}. The web server has died {deaths} times on node1, and was restarted "
-            "there each time. It dies once more. Where will httpd run?",
+            "`migration-threshold` is {limit}. The web server has crashed {deaths} times on node1 and was "
+            "restarted there each time. Now it crashes again. Where will `httpd` run?",
             limit=limit,
             deaths=deaths,
         ),
@@ -98,12 +98,12 @@ def _ask_about_threshold(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "any-failure-moves" if is_post_test else "always-repaired-in-place",
             "node2" if is_post_test else "node1",
-            Message("Count the failures on node1, and compare them with the limit."),
+            Message("Count the failures on node1, and compare the total with the migration threshold."),
         ),
         _build_distractor(
             "given-up-everywhere",
             NOWHERE,
-            Message("Failures are counted for each node. Has anything failed on the other one?"),
+            Message("Each node has its own fail count. Has httpd failed on the other node?"),
         ),
     )
 
@@ -112,17 +112,17 @@ def _ask_about_failure_timeout(name: str, is_post_test: bool) -> QuizExercise:
     change = _run_commands("crm resource meta httpd set failure-timeout 60s") if is_post_test else ()
     return _build_quiz(
         name,
-        Message("Weeks later"),
+        Message("Old failures"),
         Message(
-            "Three weeks ago the web server died three times on node1 (the limit is 3), and has been running on "
-            "node2 since. Nobody has cleaned up. `failure-timeout` is one minute. Now node2 loses power. Where "
-            "will httpd run?"
+            "Three weeks ago, the web server crashed three times on node1, reached its migration threshold, "
+            "and failed over to node2. Nobody has cleaned up the failures. `failure-timeout` is one minute. "
+            "Now node2 loses power. Where will `httpd` run?"
         )
         if is_post_test
         else Message(
-            "Three weeks ago the web server died three times on node1 (the limit is 3), and has been running on "
-            "node2 since. Nobody has cleaned up. `failure-timeout` is not set. Now node2 loses power. Where will "
-            "httpd run?"
+            "Three weeks ago, the web server crashed three times on node1, reached its migration threshold, "
+            "and failed over to node2. Nobody has cleaned up the failures. `failure-timeout` is not set. Now "
+            "node2 loses power. Where will `httpd` run?"
         ),
         "httpd",
         ExerciseSetup(inputs=(*change, *kill_httpd("node1", 3), {"wait": 1800})),
@@ -130,7 +130,7 @@ def _ask_about_failure_timeout(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "counted-forever" if is_post_test else "time-heals",
             NOWHERE if is_post_test else "node1",
-            Message("How long does a failure count? Look for failure-timeout."),
+            Message("A fail count expires only if failure-timeout is set."),
         ),
         _build_power_distractor("node2"),
     )
@@ -140,10 +140,10 @@ def _ask_about_scores(name: str, is_post_test: bool) -> QuizExercise:
     stickiness = 50 if is_post_test else 200
     return _build_quiz(
         name,
-        Message("A wish"),
+        Message("Location preference and stickiness"),
         Message(
-            "`db` runs on node1, and `resource-stickiness` is {stickiness}. Somebody adds a location constraint: "
-            "100 for `db` on node2. Where will db run?",
+            "`db` runs on node1, and `resource-stickiness` is {stickiness}. You add a location constraint "
+            "that gives `db` a score of 100 on node2. Where will `db` run?",
             stickiness=stickiness,
         ),
         "db",
@@ -152,12 +152,12 @@ def _ask_about_scores(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "what-runs-stays" if is_post_test else "a-wish-is-an-order",
             "node1" if is_post_test else "node2",
-            Message("Add up the scores of each node."),
+            Message("Add up the scores for each node, and compare the totals."),
         ),
         _build_distractor(
             "a-draw-stops-all",
             NOWHERE,
-            Message("Every score here is above zero. Does any of them forbid a node?"),
+            Message("Both scores are positive, so db is allowed to run on either node."),
         ),
     )
 
@@ -166,9 +166,10 @@ def _ask_about_colocation(name: str, is_post_test: bool) -> QuizExercise:
     stopped, asked = ("db", "app") if is_post_test else ("app", "db")
     return _build_quiz(
         name,
-        Message("Who needs whom?"),
+        Message("The direction of a colocation"),
         Message(
-            "A colocation says that `app` goes where `db` is. Somebody stops `{stopped}`. Where will {asked} run?",
+            "`db` and `app` run on node1. A mandatory colocation constraint places `app` with `db`. You stop "
+            "`{stopped}`. Where will `{asked}` run?",
             stopped=stopped,
             asked=asked,
         ),
@@ -178,12 +179,12 @@ def _ask_about_colocation(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "needs-nobody" if is_post_test else "together-or-not-at-all",
             "node1" if is_post_test else NOWHERE,
-            Message("Read the colocation as a sentence: which of the two follows the other?"),
+            Message("A colocation constraint has a direction. Which resource depends on the other?"),
         ),
         _build_distractor(
             "moves-away",
             "node2",
-            Message("Is the other resource on that node?"),
+            Message("The other resource is not running on node2 either, so moving there would change nothing."),
         ),
     )
 
@@ -192,16 +193,16 @@ def _ask_about_start_failure(name: str, is_post_test: bool) -> QuizExercise:
     broken: Inputs = () if is_post_test else ({"at": "node1", "run": "echo Listenn 80 >> /etc/httpd/conf/httpd.conf"},)
     return _build_quiz(
         name,
-        Message("One crash"),
+        Message("A single crash"),
         Message(
-            "The web server runs on node1, and three failures are the limit. Its configuration file is in order on "
-            "both nodes. The web server dies once. Where will httpd run?"
+            "The web server runs on node1 with a migration threshold of 3. Its configuration file is valid on "
+            "both nodes. Now the web server crashes once. Where will `httpd` run?"
         )
         if is_post_test
         else Message(
-            "The web server runs on node1, and three failures are the limit. Somebody has made a typing error in "
-            "its configuration file on node1, and nobody has noticed. The web server dies once. Where will httpd "
-            "run?"
+            "The web server runs on node1 with a migration threshold of 3. Since it started, someone has "
+            "introduced a syntax error into its configuration file on node1. Now the web server crashes once. "
+            "Where will `httpd` run?"
         ),
         "httpd",
         ExerciseSetup(inputs=broken),
@@ -209,12 +210,15 @@ def _ask_about_start_failure(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "a-crash-moves" if is_post_test else "a-crash-is-restarted",
             "node2" if is_post_test else "node1",
-            Message("What has to succeed for a restart in place, and what does it count if that fails?"),
+            Message(
+                "The cluster first tries to restart httpd on node1. Does that start succeed, and how does a "
+                "failed start affect the fail count?"
+            ),
         ),
         _build_distractor(
             "broken-everywhere",
             NOWHERE,
-            Message("What would happen if it were started on the other node?"),
+            Message("Does anything prevent httpd from starting on the other node?"),
         ),
     )
 
@@ -222,15 +226,15 @@ def _ask_about_start_failure(name: str, is_post_test: bool) -> QuizExercise:
 def _ask_about_split_brain(name: str, is_post_test: bool) -> QuizExercise:
     return _build_quiz(
         name,
-        Message("A cut cable"),
+        Message("A network partition"),
         Message(
-            "Two nodes, a fence device that works, and the line between them is cut. Both still reach the users. "
-            "On which nodes will the address vip be?"
+            "A two-node cluster has a working fence device. The link between the nodes fails, but clients can "
+            "still reach both nodes. Where will the virtual IP address `vip` run?"
         )
         if is_post_test
         else Message(
-            "Two nodes, no fencing, and the line between them is cut. Both still reach the users. On which nodes "
-            "will the address vip be?"
+            "A two-node cluster has fencing disabled. The link between the nodes fails, but clients can still "
+            "reach both nodes. Where will the virtual IP address `vip` run?"
         ),
         "vip",
         ExerciseSetup(inputs=_enable_fencing() if is_post_test else ()),
@@ -238,12 +242,15 @@ def _ask_about_split_brain(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "nobody-may" if is_post_test else "they-agree",
             NOWHERE if is_post_test else "node1",
-            Message("What does each node know of the other, and what does it do before it starts anything?"),
+            Message(
+                "Each node treats the other as failed. What, if anything, must it do before it takes over the "
+                "resources?"
+            ),
         ),
         _build_distractor(
             "both-go-on" if is_post_test else "a-cut-stops-all",
             "node1,node2" if is_post_test else NOWHERE,
-            Message("With two nodes, each may go on alone. What does it do to the other one first?"),
+            Message("In a two-node cluster, either node can continue on its own. Does it fence the other node first?"),
         ),
     )
 
@@ -258,13 +265,13 @@ def _ask_about_ban(name: str, is_post_test: bool) -> QuizExercise:
         name,
         Message("After a ban"),
         Message(
-            "Last week somebody banned the site from node1, so that it moved to node2, and cleared the ban on the "
-            "same evening. All has been well since. Now node2 loses power. Where will httpd run?"
+            "Last week, an administrator banned the website from node1 to move it to node2, and cleared the "
+            "ban that evening. Nothing has changed since. Now node2 loses power. Where will `httpd` run?"
         )
         if is_post_test
         else Message(
-            "Last week somebody banned the site from node1, so that it moved to node2. All has been well since. "
-            "Now node2 loses power. Where will httpd run?"
+            "Last week, an administrator banned the website from node1 to move it to node2. Nothing has "
+            "changed since. Now node2 loses power. Where will `httpd` run?"
         ),
         "httpd",
         ExerciseSetup(inputs=_run_commands(*lines)),
@@ -272,7 +279,7 @@ def _ask_about_ban(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "a-ban-is-for-ever" if is_post_test else "a-ban-is-over",
             NOWHERE if is_post_test else "node1",
-            Message("What does a ban write into the configuration, and what takes it out again?"),
+            Message("A ban adds a location constraint, which stays in the configuration until you clear it."),
         ),
         _build_power_distractor("node2"),
     )
@@ -282,15 +289,15 @@ def _ask_about_fencing(name: str, is_post_test: bool) -> QuizExercise:
     dead: Inputs = () if is_post_test else ({"fault": "host-down", "host": "192.168.0.250"},)
     return _build_quiz(
         name,
-        Message("A silent node"),
+        Message("An unresponsive node"),
         Message(
-            "The cluster fences lost nodes through a power switch, which works. node1, where the site runs, loses "
-            "power. Where will httpd run?"
+            "The cluster fences unresponsive nodes through a power switch, which is working. The website runs "
+            "on node1. Now node1 loses power. Where will `httpd` run?"
         )
         if is_post_test
         else Message(
-            "The cluster fences lost nodes through a power switch, which lost its network connection last night. "
-            "node1, where the site runs, loses power. Where will httpd run?"
+            "The cluster fences unresponsive nodes through a power switch, which has been unreachable since "
+            "last night. The website runs on node1. Now node1 loses power. Where will `httpd` run?"
         ),
         "httpd",
         ExerciseSetup(inputs=(*_enable_fencing(), *dead)),
@@ -298,7 +305,7 @@ def _ask_about_fencing(name: str, is_post_test: bool) -> QuizExercise:
         _build_distractor(
             "waits-for-ever" if is_post_test else "lost-is-dead",
             NOWHERE if is_post_test else "node2",
-            Message("What must node2 be sure of before it starts the site, and who can tell it?"),
+            Message("node2 starts the website only after node1 has been fenced. Can fencing succeed here?"),
         ),
         _build_power_distractor("node1"),
     )

@@ -88,15 +88,17 @@ def build_task(number: int) -> TaskExercise:
     peer = get_peer(site.home)
     return TaskExercise(
         name="exam/build",
-        title=Message("Task 1: build it"),
+        title=Message("Task 1: Build a cluster"),
         text=Message(
-            "Two servers, the cluster software runs, nothing is configured. Configure `{server}` "
-            "(ocf:heartbeat:apache, configfile /etc/httpd/conf/httpd.conf, statusurl "
-            "http://127.0.0.1/server-status) and `{address}` (ocf:heartbeat:IPaddr2, {ip}/24 on ens33), both "
-            "watched every 10 seconds, without fencing, such that: they always run together; {server} is started "
-            "after {address} and stopped before it; the site runs on {home}; crash number {crashes} of {server} "
-            "leads to {there}, those before it are repaired in place; and after a crash and return of {home} the "
-            "site stays where it is.",
+            "The cluster software is running on two nodes, but nothing is configured yet. Disable fencing, "
+            "and create these two resources, each with a monitor interval of 10 seconds:\n\n* `{server}`: "
+            "`ocf:heartbeat:apache` with `configfile=/etc/httpd/conf/httpd.conf` and "
+            "`statusurl=http://127.0.0.1/server-status`\n* `{address}`: `ocf:heartbeat:IPaddr2` with the "
+            "address {ip}/24 on `ens33`\n\nThe configuration must meet these requirements:\n\n1. The two "
+            "resources always run on the same node.\n2. `{server}` starts after `{address}` and stops before "
+            "it.\n3. The website runs on {home}.\n4. After {crashes} crashes of `{server}`, the website fails "
+            "over to {there}. Until then, `{server}` is restarted on the same node.\n5. If {home} fails and "
+            "later rejoins the cluster, the website does not fail back.",
             server=site.server,
             address=site.address,
             ip=site.ip,
@@ -107,49 +109,56 @@ def build_task(number: int) -> TaskExercise:
         setup=build_setup(number, "two-servers", ()),
         goals=(
             TaskGoal(
-                Message("the site runs on {home} and answers at {ip}", home=site.home, ip=site.ip),
+                Message("the website is running on {home} and responds at {ip}", home=site.home, ip=site.ip),
                 lambda s: site.get_active_node(s) == site.home,
             ),
             TaskGoal(
                 Message(
-                    "{server} depends on {address}, and not {address} on {server}",
+                    "{server} depends on {address}, but {address} does not depend on {server}",
                     server=site.server,
                     address=site.address,
                 ),
                 site.is_ordered,
             ),
             TaskGoal(
-                Message("the loss of either part is noticed in time"),
+                Message("a failure of either resource is detected within the monitor interval"),
                 site.is_monitored,
             ),
             TaskGoal(
                 Message(
-                    "crash number {crashes} leads to {there}, none before it does", crashes=site.crashes, there=peer
+                    "the website fails over to {there} after exactly {crashes} crashes",
+                    crashes=site.crashes,
+                    there=peer,
                 ),
                 site.moves_at_threshold,
             ),
-            TaskGoal(Message("it does not run back"), site.avoids_failback),
+            TaskGoal(Message("the website does not fail back"), site.avoids_failback),
         ),
         misconceptions=(
             Misconception(
                 "apart",
                 lambda s: get_location(s, site.server) != get_location(s, site.address),
-                Message("They run, but not together."),
+                Message("The two resources are not running on the same node."),
             ),
             Misconception(
                 "not-watched",
                 lambda s: bool(site.get_active_node(s)) and not site.is_monitored(s),
-                Message("Something is lost and not missed in time. Who looks?"),
+                Message("A failure is not detected in time. Check the monitor operation of each resource."),
             ),
             Misconception(
                 "no-threshold",
                 lambda s: site.get_active_node(simulate(s, *kill_httpd(site.home, site.crashes))) == site.home,
-                Message("It is repaired in place for ever."),
+                Message(
+                    "The web server is still restarted on the same node when it should fail over. Check its migration "
+                    "threshold."
+                ),
             ),
             Misconception(
                 "runs-home",
                 lambda s: site.moves_at_threshold(s) and not site.avoids_failback(s),
-                Message("It runs back by itself: what would hold it?"),
+                Message(
+                    "The website fails back when the node rejoins. Which setting keeps a resource on its current node?"
+                ),
             ),
         ),
     )

@@ -107,13 +107,15 @@ def build_task(number: int) -> TaskExercise:
     name, outlets = service.name, ", ".join(f"{outlet}: {node}" for outlet, node in enumerate(service.nodes, 1))
     return TaskExercise(
         name="exam/protect",
-        title=Message("Task 3: protect it"),
+        title=Message("Task 3: Configure fencing"),
         text=Message(
-            "Three nodes run `{name}`, which must never run twice, and whose stop takes longer than it may (leave "
-            "`{name}` as it is). At 192.168.0.250 there is a power switch for `fence_apc` (user and password "
-            "`apc`) with these outlets: {outlets}. Configure the cluster such that {name} never runs twice when "
-            "any node is cut off, and runs elsewhere when its stop fails. Every fencing must wait {delay} seconds "
-            "before it switches the power (`pcmk_delay_base`).",
+            "A three-node cluster runs `{name}`, which must never be active on two nodes at once. Its stop "
+            "operation takes longer than its timeout. Do not change the definition of `{name}`.\n\nA power "
+            "switch for `fence_apc` is available at 192.168.0.250. The user name and the password are both "
+            "`apc`, and the outlets are assigned as follows: {outlets}.\n\nConfigure the cluster to meet these "
+            "requirements:\n\n1. If any node is disconnected from the network, `{name}` ends up on exactly one "
+            "node and is never active on two.\n2. If `{name}` fails to stop, it is recovered on another node.\n"
+            "3. Every fencing action waits {delay} seconds before it switches the power (`pcmk_delay_base`).",
             delay=service.delay,
             name=name,
             outlets=outlets,
@@ -127,19 +129,19 @@ def build_task(number: int) -> TaskExercise:
         ),
         goals=(
             TaskGoal(
-                Message("{name} runs, once", name=name),
+                Message("{name} is running on exactly one node", name=name),
                 lambda s: len(predicates.list_locations(s, name)) == 1,
             ),
             TaskGoal(
-                Message("{name} never runs twice, nor nowhere, when a node is cut off", name=name),
+                Message("if a node is disconnected, {name} ends up on one node and is never active on two", name=name),
                 service.is_never_multiple_active,
             ),
             TaskGoal(
-                Message("a stop that fails is survived"),
+                Message("the resource is recovered on another node after a failed stop"),
                 service.survives_stop_failure,
             ),
-            TaskGoal(Message("every fencing waits {delay} seconds", delay=service.delay), service.has_delay),
-            TaskGoal(Message("{name} itself is as it was", name=name), service.is_unmodified),
+            TaskGoal(Message("every fencing action waits {delay} seconds", delay=service.delay), service.has_delay),
+            TaskGoal(Message("the definition of {name} is unchanged", name=name), service.is_unmodified),
         ),
         misconceptions=(
             Misconception(
@@ -149,7 +151,7 @@ def build_task(number: int) -> TaskExercise:
                     and predicates.get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message(
-                    "A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
+                    "A partition without quorum tries to stop {name}. What protects the data if that stop fails?",
                     name=name,
                 ),
             ),
@@ -159,12 +161,15 @@ def build_task(number: int) -> TaskExercise:
                     any(element.get("class") == "stonith" for element in predicates.get_cib(s).resources.walk())
                     and predicates.get_cluster_option(s, "stonith-enabled") == "false"
                 ),
-                Message("There is a device that nobody may use."),
+                Message("A fence device is configured, but fencing is disabled."),
             ),
             Misconception(
                 "nothing-yet",
                 lambda s: predicates.get_cluster_option(s, "no-quorum-policy") == "ignore",
-                Message("Every part of a cluster in pieces still acts."),
+                Message(
+                    "After a network partition, every partition still runs resources, even without quorum. Check "
+                    "no-quorum-policy."
+                ),
             ),
         ),
     )

@@ -75,12 +75,13 @@ def build_task(number: int) -> TaskExercise:
 
     return TaskExercise(
         name="exam/maintain",
-        title=Message("Task 4: maintain it"),
+        title=Message("Task 4: Perform a rolling reboot"),
         text=Message(
-            "The site runs on {active_node}. A colleague has worked on {passive_node} and has gone home. Both "
-            "nodes need a reboot. The site may be down for at most five seconds in all. At the end it runs on "
-            "{home}, either node can take it over, and failures of httpd expire after {minutes} minutes. Leave "
-            "nothing else behind in the configuration, and keep what is correct.",
+            "The website runs on {active_node}. A colleague made some changes on {passive_node} and has left "
+            "for the day. Reboot both nodes, with no more than five seconds of downtime in total.\n\nWhen you "
+            "finish, the cluster must meet these requirements:\n\n1. The website runs on {home}, and either "
+            "node can take it over.\n2. Failures of `httpd` expire after {minutes} minutes.\n3. No temporary "
+            "settings remain, and the settings that were correct are unchanged.",
             minutes=scenario.minutes,
             active_node=scenario.active_node,
             passive_node=scenario.passive_node,
@@ -89,19 +90,19 @@ def build_task(number: int) -> TaskExercise:
         setup=variants.build_setup(number, "tutorial", inputs),
         goals=(
             TaskGoal(
-                Message("both nodes were rebooted"),
+                Message("both nodes have been rebooted"),
                 lambda s: all(predicates.has_rebooted(s, node) for node in NODES),
             ),
             TaskGoal(
-                Message("the site was down for five seconds at most"),
+                Message("the total downtime is five seconds or less"),
                 lambda s: predicates.measure_downtime(s) <= MAX_DOWNTIME,
             ),
             TaskGoal(
-                Message("the site runs on {home}", home=scenario.home),
+                Message("the website is running on {home}", home=scenario.home),
                 lambda s: predicates.get_site_node(s) == scenario.home,
             ),
             TaskGoal(
-                Message("either node can take the site over, and no order is left"),
+                Message("either node can take over the website, and no extra location constraints remain"),
                 is_restored,
             ),
             TaskGoal(
@@ -114,7 +115,10 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "under-running-services",
                 lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
-                Message("A node was taken down under the running site, or the site was sent where it could not run."),
+                Message(
+                    "The downtime is too long. Either you rebooted the node that was running the website, or you "
+                    "moved the website to a node where it could not run."
+                ),
             ),
             Misconception(
                 "half-done",
@@ -122,12 +126,12 @@ def build_task(number: int) -> TaskExercise:
                     sum(predicates.has_rebooted(s, node) for node in NODES) == 1
                     or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
                 ),
-                Message("One node is done."),
+                Message("The work is not finished. Reboot both nodes, and bring both back online."),
             ),
             Misconception(
                 "orders-left",
                 lambda s: len(predicates.list_constraints(s, "rsc_location")) > 1,
-                Message("An order that somebody gave once is still in force."),
+                Message("An unneeded location constraint is still in the configuration."),
             ),
         ),
     )

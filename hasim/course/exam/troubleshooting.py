@@ -59,10 +59,11 @@ def build_task(number: int) -> TaskExercise:
     causes = choose_causes(number)
     return TaskExercise(
         name="exam/find",
-        title=Message("Task 2: find it"),
+        title=Message("Task 2: Troubleshoot an outage"),
         text=Message(
-            "The site is down, and more than one thing is wrong. Bring it back on {home}, at the address {ip}, such "
-            "that it survives the loss of either node. Change only what is wrong.",
+            "The website is down, and there is more than one cause. Restore it on {home} at the address {ip}, "
+            "and make sure that it survives the failure of either node. Change only the settings that are "
+            "wrong.",
             home=causes.home,
             ip=causes.ip,
         ),
@@ -83,7 +84,7 @@ def build_task(number: int) -> TaskExercise:
         ),
         goals=(
             TaskGoal(
-                Message("the site runs on {home} and answers at {ip}", home=causes.home, ip=causes.ip),
+                Message("the website is running on {home} and responds at {ip}", home=causes.home, ip=causes.ip),
                 lambda s: predicates.get_site_node(s, causes.ip) == causes.home,
             ),
             TaskGoal(
@@ -91,7 +92,7 @@ def build_task(number: int) -> TaskExercise:
                 lambda s: not predicates.get_view(s).failcounts,
             ),
             TaskGoal(
-                Message("it survives the death of either node"),
+                Message("the website survives the failure of either node"),
                 lambda s: predicates.survives_node_loss(s, causes.ip),
             ),
             variants.build_preservation_goal(causes.typo, causes.node),
@@ -102,12 +103,12 @@ def build_task(number: int) -> TaskExercise:
                 lambda s: any(
                     predicates.get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES
                 ),
-                Message("Something is stopped on purpose."),
+                Message("A resource has been stopped manually. Check target-role."),
             ),
             Misconception(
                 "still-broken",
                 lambda s: has_typo(s, causes.typo),
-                Message("On one node httpd cannot start: what does it say itself?"),
+                Message("httpd cannot start on one of the nodes. Test its configuration with httpd -t."),
             ),
             Misconception(
                 "still-banned",
@@ -115,12 +116,14 @@ def build_task(number: int) -> TaskExercise:
                     len(predicates.list_constraints(s, "rsc_location")) > 1
                     or any(predicates.get_node_state(s, node) == "standby" for node in NODES)
                 ),
-                Message("One node is forbidden."),
+                Message(
+                    "One node is not allowed to run the website. Check the node states and the location constraints."
+                ),
             ),
             Misconception(
                 "wrong-address",
                 lambda s: not predicates.get_serving_node(s, causes.ip),
-                Message("Compare the address of the site with the one in the task."),
+                Message("Compare the virtual IP address in the configuration with the one in the task."),
             ),
         ),
     )

@@ -88,7 +88,7 @@ def build_preservation_goal(typo: ConfigTypo, node: str) -> TaskGoal:
         )
 
     return TaskGoal(
-        Message("the resources, the gateway rule and the valid httpd settings are as they were"), is_preserved
+        Message("the existing resources, the gateway rule, and the valid httpd settings are preserved"), is_preserved
     )
 
 

@@ -59,28 +59,29 @@ def survives_loss_of(session: Session, node: str) -> bool:
 
 SIGN: Final = TaskExercise(
     name="own/sign",
-    title=Message("Exercise 1: sign it?"),
+    title=Message("Exercise 1: Review a production configuration"),
     text=Message(
-        "This configuration was reviewed, signed, and has run for a year on alpha. Ask it what nobody has asked: what if "
-        "alpha dies? Change it until the ERP system (`erp`) survives the loss of **either** node. Fencing stays on."
+        "This ERP system has run on alpha for a year, but nobody has tested a failover. Find out what "
+        "happens when alpha fails. Then fix the configuration so that the `erp` group keeps running after "
+        "**either** node fails. Keep fencing enabled."
     ),
     setup=build_setup(DEFECTIVE_CONFIG),
     goals=(
-        TaskGoal(Message("the ERP system runs"), is_erp_running),
+        TaskGoal(Message("the ERP system is running"), is_erp_running),
         TaskGoal(
-            Message("it survives the loss of alpha"),
+            Message("the ERP system survives the failure of alpha"),
             lambda s: survives_loss_of(s, "alpha"),
         ),
         TaskGoal(
-            Message("it survives the loss of beta"),
+            Message("the ERP system survives the failure of beta"),
             lambda s: survives_loss_of(s, "beta"),
         ),
         TaskGoal(
-            Message("whichever node is lost can be fenced"),
+            Message("both nodes can be fenced"),
             lambda s: all(can_be_fenced(s, node) for node in s.nodes),
         ),
         TaskGoal(
-            Message("fencing is on"),
+            Message("fencing is enabled"),
             lambda s: get_cluster_option(s, "stonith-enabled") in ("", "true"),
         ),
     ),
@@ -89,23 +90,25 @@ SIGN: Final = TaskExercise(
             "switched-the-safety-off",
             lambda s: get_cluster_option(s, "stonith-enabled") == "false",
             Message(
-                "Without fencing it moves, yes: also when the other node is alive and still writing to the same disk."
+                "Without fencing, the group fails over even if the other node is still running and writing to the "
+                "same disk. Enable fencing again."
             ),
         ),
         Misconception(
             "nobody-can-fence-alpha",
             lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
             Message(
-                "The way to beta is free, but after the loss alpha stays UNCLEAN and nothing starts. Which device may fence "
-                "alpha? Read what each says about its targets."
+                "The group is now allowed to run on beta, but when alpha fails, it stays UNCLEAN and nothing "
+                "fails over. Check the pcmk_host_list parameter of each fence device. Which device can fence "
+                "alpha?"
             ),
         ),
         Misconception(
             "an-old-order",
             lambda s: bool(list_cli_constraints(s)),
             Message(
-                "alpha could be lost a hundred times, and erp would not go to beta. Somebody once gave an order. Its name "
-                "begins as all such orders do."
+                "A constraint prevents erp from running on beta. Look for one that a move or ban command left "
+                "behind. Its ID starts with cli-."
             ),
         ),
     ),
@@ -113,10 +116,11 @@ SIGN: Final = TaskExercise(
 
 BACKUP: Final = QuizExercise(
     name="own/backup",
-    title=Message("Exercise 2: and the backup?"),
+    title=Message("Exercise 2: Anti-colocation with one node left"),
     text=Message(
-        "The ERP system runs on alpha and the backup on beta: `colocation backup-elsewhere -inf: backup erp`. Fencing is "
-        "in order. alpha burns down and does not come back. Where does `backup` run?"
+        "The ERP system runs on alpha, and the backup runs on beta. The constraint `colocation "
+        "backup-elsewhere -inf: backup erp` keeps them apart, and fencing works. Now alpha suffers a "
+        "hardware failure and stays down. Where will `backup` run?"
     ),
     setup=build_setup(ANTI_COLOCATED_CONFIG),
     inputs=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
@@ -125,7 +129,10 @@ BACKUP: Final = QuizExercise(
         Distractor(
             "it-was-there-first",
             lambda before, after: get_location(before, "backup"),
-            Message("It is there already, and well. But who comes to beta now, and which of the two must give way?"),
+            Message(
+                "The ERP system fails over to beta, and the two resources cannot share a node. Which one does the "
+                "constraint place first?"
+            ),
         ),
         Distractor(
             "they-change-places",

@@ -10,7 +10,7 @@ from hasim.session import Session
 from hasim.session.sandbox import simulate
 
 SITE_UP: Final = TaskGoal(
-    Message("the site is up, all of it, on one node"),
+    Message("all resources of the website are running on one node"),
     lambda s: bool(predicates.get_site_node(s)),
 )
 NO_FAILURES: Final = TaskGoal(Message("all fail counts are cleared"), lambda s: not predicates.get_view(s).failcounts)
@@ -41,8 +41,8 @@ NO_FAILOVER: Final = TaskExercise(
     name="incidents/no-failover",
     title=Message("Incident 1"),
     text=Message(
-        "Bring the site back, and see to it that the **next** failover comes, from either node. (*Check* lets httpd die "
-        "three times on each node, on a copy.)"
+        "Restore the website, and make sure that it can fail over from **either** node. **Check** tests "
+        "this on a copy of the cluster by killing httpd three times on each node."
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -55,7 +55,7 @@ NO_FAILOVER: Final = TaskExercise(
         SITE_UP,
         NO_FAILURES,
         TaskGoal(
-            Message("it fails over from either node"),
+            Message("the website can fail over from either node"),
             fails_over_both_ways,
         ),
     ),
@@ -64,30 +64,32 @@ NO_FAILOVER: Final = TaskExercise(
             "moved-on-top",
             lambda s: bool(predicates.list_cli_constraints(s)),
             Message(
-                "Now there is one more order in the configuration. What did it say about node2 before you gave it?"
+                "Your command added another location constraint. Remove it, and check which constraint already "
+                "applied to node2."
             ),
         ),
         Misconception(
             "cleaned-the-symptom",
             lambda s: has_node_ban(s) and predicates.get_location(s, "httpd") == "node1",
             Message(
-                "It runs again, on node1, as it did yesterday. Why did it not go to node2 last night, and would it go there "
-                "now?"
+                "The website is running on node1 again, but it still cannot fail over. Find out why it did not "
+                "move to node2 last night."
             ),
         ),
         Misconception(
             "nowhere-to-go",
             lambda s: has_node_ban(s) and not predicates.list_locations(s, "httpd"),
             Message(
-                "httpd runs nowhere, although node2 is well. Look for the reason on each node by itself: it is not the "
-                "same on both."
+                "httpd is stopped, although node2 is healthy. Check each node separately, because a different "
+                "problem keeps httpd off each one."
             ),
         ),
         Misconception(
             "up-but-scarred",
             lambda s: not has_node_ban(s) and bool(predicates.get_view(s).failcounts),
             Message(
-                "The site is up and the way is free. But one node still counts as broken. How often may httpd fail there?"
+                "The website is running and the ban is gone, but one node still has a fail count. Compare it with "
+                "the migration threshold."
             ),
         ),
     ),
@@ -105,7 +107,10 @@ def simulate_cleanup(session: Session) -> Session:
 HALF_ALIVE: Final = TaskExercise(
     name="incidents/half-alive",
     title=Message("Incident 2"),
-    text=Message("Bring the site back, so that it survives the death of either node. (*Check* tries it.)"),
+    text=Message(
+        "Restore the website, and make sure that it survives the failure of either node. **Check** tests "
+        "this on a copy of the cluster."
+    ),
     setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm node standby node1"},
@@ -118,11 +123,11 @@ HALF_ALIVE: Final = TaskExercise(
         SITE_UP,
         NO_FAILURES,
         TaskGoal(
-            Message("both nodes may run it"),
+            Message("both nodes are online and can run resources"),
             predicates.are_all_online,
         ),
         TaskGoal(
-            Message("it survives the death of either node"),
+            Message("the website survives the failure of either node"),
             predicates.survives_node_loss,
         ),
     ),
@@ -134,8 +139,7 @@ HALF_ALIVE: Final = TaskExercise(
                 and any(predicates.get_fail_count(s, "httpd", node) for node in NODES)
             ),
             Message(
-                "It fails to start wherever it is tried, however often the failures are forgotten. What does httpd itself say "
-                "about its configuration?"
+                "httpd fails to start, and a cleanup alone does not fix that. Test its configuration with httpd -t."
             ),
         ),
         Misconception(
@@ -144,7 +148,10 @@ HALF_ALIVE: Final = TaskExercise(
                 len(predicates.list_locations(s, "httpd")) == 1
                 and any(predicates.get_node_state(s, node) == "standby" for node in NODES)
             ),
-            Message("The site is up on one leg. One entry of the change log was not quite done."),
+            Message(
+                "The website is running, but it has no node to fail over to. One of the changes in the change log "
+                "was never finished."
+            ),
         ),
         Misconception(
             "repaired-not-told",
@@ -153,15 +160,16 @@ HALF_ALIVE: Final = TaskExercise(
                 and predicates.survives_node_loss(simulate_cleanup(s))
             ),
             Message(
-                "The cause is removed on both nodes, but the cluster still remembers failed starts, and will not try again "
-                "where it does."
+                "You have fixed the cause on both nodes, but the failed start is still recorded. The cluster does "
+                "not retry httpd on that node until you clean it up."
             ),
         ),
         Misconception(
             "the-other-node-too",
             lambda s: len(predicates.list_locations(s, "httpd")) == 1 and not predicates.survives_node_loss(s),
             Message(
-                "It runs here. Would it run there? A change that was made on both nodes has to be repaired on both."
+                "httpd is running, but it could not start on the other node. The faulty change was made on both "
+                "nodes, so fix it on both."
             ),
         ),
     ),
@@ -171,7 +179,8 @@ NETWORK: Final = TaskExercise(
     name="incidents/network-is-fine",
     title=Message("Incident 3"),
     text=Message(
-        "Bring the site back. If one node really loses the gateway, the site must still leave it. (*Check* tries it.)"
+        "Restore the website. It must still move away from a node that cannot reach the gateway. "
+        "**Check** tests this on a copy of the cluster."
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -183,11 +192,11 @@ NETWORK: Final = TaskExercise(
     goals=(
         SITE_UP,
         TaskGoal(
-            Message("both nodes are known to reach the gateway"),
+            Message("both nodes report that the gateway is reachable"),
             lambda s: all(get_ping_score(s, node) >= 1000 for node in NODES),
         ),
         TaskGoal(
-            Message("the site leaves a node that loses the gateway"),
+            Message("the website moves away from a node that cannot reach the gateway"),
             lambda s: follows_connectivity(s),
         ),
     ),
@@ -199,7 +208,8 @@ NETWORK: Final = TaskExercise(
                 and not predicates.list_constraints(s, "rsc_location", "web")
             ),
             Message(
-                "The site runs, because nobody asks about the network any more. Was the question wrong, or the answer?"
+                "The website is running only because you removed the connectivity rule. The rule was correct. "
+                "Restore it, and check the node attribute that it reads."
             ),
         ),
         Misconception(
@@ -209,13 +219,17 @@ NETWORK: Final = TaskExercise(
                 and bool(predicates.list_locations(s, "httpd"))
                 and not follows_connectivity(s)
             ),
-            Message("Both nodes reach what they ping. Would they not reach it just the same if the gateway were gone?"),
+            Message(
+                "Both nodes can reach the ping target, but they could still reach it if the gateway failed. Ping "
+                "the gateway itself."
+            ),
         ),
         Misconception(
             "right-question-wrong-host",
             lambda s: any(get_ping_score(s, node) == 0 for node in NODES),
             Message(
-                "Both nodes say that they reach nothing. Type the ping yourself, to whom they ping. Whose address is that?"
+                "The ping resource reports that its target is unreachable. Look up the target address and ping it "
+                "yourself. Is it the address of the gateway?"
             ),
         ),
     ),

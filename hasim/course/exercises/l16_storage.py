@@ -70,10 +70,11 @@ def is_colocated(session: Session) -> bool:
 
 ORDER: Final = TaskExercise(
     name="storage/order",
-    title=Message("Exercise 1: the wrong way round"),
+    title=Message("Exercise 1: A file server that does not start"),
     text=Message(
-        "A colleague has built a file server: volume group `disk`, file system `fs`, address `vip`. It has never run. Make it "
-        "run, and see to it that it survives the loss of either node."
+        "A colleague has configured a file server with three resources: the volume group `disk`, the file "
+        "system `fs`, and the virtual IP address `vip`. It has never started successfully. Get it "
+        "running, and make sure that it survives the failure of either node."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -81,13 +82,13 @@ ORDER: Final = TaskExercise(
         {"configure": FENCING},
     ),
     goals=(
-        TaskGoal(Message("the file server runs on one node"), is_colocated),
+        TaskGoal(Message("all resources of the file server are running on one node"), is_colocated),
         TaskGoal(
-            Message("either node can take it over"),
+            Message("either node can take over the file server"),
             fails_over,
         ),
         TaskGoal(
-            Message("lost nodes are still fenced"),
+            Message("the cluster still fences unresponsive nodes"),
             lambda s: get_cluster_option(s, "stonith-enabled") == "true" and find_element(s, "switch") is not None,
         ),
     ),
@@ -96,7 +97,8 @@ ORDER: Final = TaskExercise(
             "switched-the-safety-off",
             lambda s: get_cluster_option(s, "stonith-enabled") != "true",
             Message(
-                "Now nothing keeps two nodes from mounting the same disk. Fencing was not the reason why the file server did not run."
+                "Without fencing, nothing prevents both nodes from mounting the same disk. Fencing did not cause "
+                "the problem, so enable it again."
             ),
         ),
         Misconception(
@@ -106,20 +108,21 @@ ORDER: Final = TaskExercise(
                 and any(get_fail_count(s, name, node) for name in ("fs", "disk") for node in s.nodes)
             ),
             Message(
-                "The order is right now. But the cluster remembers the failures, and will not try again by itself."
+                "The order is now correct, but the failed starts are still recorded. The cluster does not retry "
+                "until you clean them up."
             ),
         ),
         Misconception(
             "cleaned-the-symptom",
             lambda s: _is_misordered(s),
-            Message("It fails again wherever it is tried. What has to be there before a file system can be mounted?"),
+            Message("The file system fails to start on both nodes. What must be active before it can be mounted?"),
         ),
         Misconception(
             "on-its-own",
             lambda s: get_location(s, "fs") != NOWHERE and not (is_colocated(s) and fails_over(s)),
             Message(
-                "It is mounted for now. What makes sure that the volume, the file system and the address stay together after "
-                "the next failure?"
+                "The file system is mounted, but the three resources might not stay together after a failure. Use "
+                "a group or constraints to keep them on one node."
             ),
         ),
     ),
@@ -140,10 +143,12 @@ def _list_group_members(session: Session) -> list[list[str]]:
 
 BLIND: Final = QuizExercise(
     name="storage/blind",
-    title=Message("Exercise 2: is it mounted?"),
+    title=Message("Exercise 2: A monitor that does not read the disk"),
     text=Message(
-        "node1 runs a group: the file system `fs`, made directly on the partition `/dev/sdb1`, and the address `vip`. Then node1 "
-        "loses its connection to the disk. The monitor of `fs` only looks at the list of mounts. Where will vip run ten minutes later?"
+        "A group on node1 contains the file system `fs`, which was created directly on the partition "
+        "`/dev/sdb1`, and the virtual IP address `vip`. The monitor operation of `fs` checks only the "
+        "list of mounted file systems. Now node1 loses its connection to the disk. Where will `vip` be "
+        "running ten minutes later?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -164,13 +169,17 @@ BLIND: Final = QuizExercise(
             "the-disk-is-watched",
             lambda before, after: "node2",
             Message(
-                "That would be right if the monitor read from the disk. What does a list of mounts say about a cable?"
+                "That would happen if the monitor read from the disk. Does the list of mounts change when the "
+                "disk is disconnected?"
             ),
         ),
         Distractor(
             "a-lost-disk-stops-it",
             lambda before, after: NOWHERE,
-            Message("Somebody would have to notice first. Who looks, and at what?"),
+            Message(
+                "The cluster stops a resource only after it detects a failure. Can this monitor detect a "
+                "disconnected disk?"
+            ),
         ),
     ),
 )

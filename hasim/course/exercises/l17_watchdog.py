@@ -48,20 +48,22 @@ def is_sbd_running(session: Session) -> bool:
 
 ENABLE: Final = TaskExercise(
     name="watchdog/enable",
-    title=Message("Exercise 1: no power switch"),
+    title=Message("Exercise 1: Fencing without a power switch"),
     text=Message(
-        "You rent three servers, and the provider gives you no way to switch them off. `db` does not start: the cluster requires fencing, "
-        "and there is none. Make `db` run. When its node is cut off, another node must take over, but `db` must never run twice."
+        "You rent three servers from a provider that offers no remote power control. `db` does not start, "
+        "because the cluster requires fencing and has no fence device. Get `db` running. If its node is "
+        "disconnected from the network, another node must take over, and `db` must never run on two nodes "
+        "at once."
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": list(NODES), "configure": CLUSTER}),
     goals=(
-        TaskGoal(Message("db runs"), lambda s: len(list_locations(s, "db")) == 1),
+        TaskGoal(Message("db is running"), lambda s: len(list_locations(s, "db")) == 1),
         TaskGoal(
-            Message("if its node is cut off, another node takes over, and db runs only there"),
+            Message("if its node is disconnected, db fails over to exactly one other node"),
             recovers_from_isolation,
         ),
         TaskGoal(
-            Message("fencing is still required"),
+            Message("fencing is still enabled"),
             lambda s: get_cluster_option(s, "stonith-enabled") == "true",
         ),
     ),
@@ -70,21 +72,24 @@ ENABLE: Final = TaskExercise(
             "promise-without-a-guard",
             lambda s: s.view() is None,
             Message(
-                "Pacemaker has stopped on every node. You told it to rely on watchdogs: which program feeds them here?"
+                "Pacemaker has shut down on every node. It does this when stonith-watchdog-timeout is set but the "
+                "sbd daemon is not running."
             ),
         ),
         Misconception(
             "switched-the-safety-off",
             lambda s: get_cluster_option(s, "stonith-enabled") != "true",
             Message(
-                "It runs, but when its node is cut off, it runs twice. How can a lost node be stopped without a power switch?"
+                "With fencing disabled, the cluster cannot confirm that db has stopped on a disconnected node. "
+                "Enable fencing, and set up a method that needs no power switch."
             ),
         ),
         Misconception(
             "never-told-how-long",
             is_sbd_running,
             Message(
-                "Each node would reset itself now. But the cluster does not know that it can rely on that, nor how long to wait."
+                "Every node can now reset itself, but Pacemaker does not rely on that yet. Set the cluster "
+                "property that specifies how long to wait for the watchdog."
             ),
         ),
     ),
@@ -92,10 +97,11 @@ ENABLE: Final = TaskExercise(
 
 LAST: Final = QuizExercise(
     name="watchdog/last",
-    title=Message("Exercise 2: the last one"),
+    title=Message("Exercise 2: The last remaining node"),
     text=Message(
-        "Three nodes with SBD and no disk, `stonith-watchdog-timeout` is 10 seconds. `db` runs on node3. node1 and node2 lose power at the "
-        "same time. node3 itself is fine. Where will db run five minutes later?"
+        "A three-node cluster uses diskless SBD with a `stonith-watchdog-timeout` of 10 seconds, and `db` "
+        "runs on node3. Now node1 and node2 lose power at the same time, while node3 remains healthy. "
+        "Where will `db` be running five minutes later?"
     ),
     setup=ExerciseSetup(
         "two-servers", (*ENABLE_SBD, *SET_WATCHDOG_TIMEOUT), {"nodes": list(NODES), "configure": CLUSTER}
@@ -112,7 +118,8 @@ LAST: Final = QuizExercise(
             "the-survivor-keeps-it",
             lambda before, after: "node3",
             Message(
-                "It is alive, but can it know that the others are not? Count its votes: what does its sbd do then?"
+                "node3 cannot tell whether the other nodes have failed or are only unreachable. Count its votes. "
+                "What does sbd do without quorum?"
             ),
         ),
         Distractor(

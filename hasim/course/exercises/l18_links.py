@@ -38,11 +38,11 @@ def alerts_on_loss(session: Session, lost: str) -> bool:
 
 TOLD: Final = TaskExercise(
     name="links/told",
-    title=Message("Exercise 1: nobody was told"),
+    title=Message("Exercise 1: A missing alert"),
     text=Message(
-        "Last night node1 died, node2 took over, and nobody was told, although an alert is configured. Its "
-        "program `{alert_agent}` should write a line to `{log}`. Find out why it did not, and see to it that "
-        "the loss of either node is reported.",
+        "Last night, node1 failed and node2 took over, but the configured alert did not report it. The "
+        "alert agent `{alert_agent}` should have written a line to `{log}`. Find the cause, and make sure "
+        "that the failure of either node is reported.",
         alert_agent=ALERT_AGENT,
         log=LOG,
     ),
@@ -58,42 +58,49 @@ TOLD: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message("the loss of node1 is reported"),
+            Message("a failure of node1 is reported"),
             lambda s: alerts_on_loss(s, "node1"),
         ),
         TaskGoal(
-            Message("the loss of node2 is reported"),
+            Message("a failure of node2 is reported"),
             lambda s: alerts_on_loss(s, "node2"),
         ),
-        TaskGoal(Message("the address is up"), lambda s: len(list_locations(s, "vip")) == 1),
+        TaskGoal(Message("the virtual IP address is running"), lambda s: len(list_locations(s, "vip")) == 1),
     ),
     misconceptions=(
         Misconception(
             "only-where-i-was",
             lambda s: any(alerts_on_loss(s, node) for node in NODES),
             Message(
-                "The loss of one of the two would be reported. Who calls the program: the node that is lost, or the one that notices it?"
+                "Failures are reported for only one of the two nodes. The alert agent runs on the surviving node, "
+                "so it must work on both."
             ),
         ),
         Misconception(
             "there-is-not-enough",
             lambda s: all(s.world.machines[node].files.is_file(ALERT_AGENT) for node in NODES),
-            Message("The program is on both nodes now, and still nothing is written. Try to run it yourself."),
+            Message(
+                "The alert agent is now on both nodes, but it still writes nothing. Try running it from the terminal."
+            ),
         ),
         Misconception(
             "configured-is-not-enough",
             lambda s: not s.world.machines["node2"].files.is_file(ALERT_AGENT),
-            Message("The configuration is the same on both nodes. Are the files that it names on both, too?"),
+            Message(
+                "Pacemaker copies the configuration to every node, but not the files that it refers to. Check "
+                "that the alert agent exists on both nodes."
+            ),
         ),
     ),
 )
 
 ONE_LEFT: Final = QuizExercise(
     name="links/one-left",
-    title=Message("Exercise 2: one left"),
+    title=Message("Exercise 2: Losing the second link"),
     text=Message(
-        "Two nodes, two links between them, no fencing; the address vip is on node1. A month ago the first link was cut, and nothing "
-        "happened. Tonight the second one is cut. On which nodes will vip be?"
+        "Two nodes are connected by two links, and fencing is disabled. The virtual IP address `vip` runs "
+        "on node1. The first link failed a month ago with no visible effect. Now the second link fails "
+        "too. Where will `vip` run?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -107,12 +114,14 @@ ONE_LEFT: Final = QuizExercise(
         Distractor(
             "two-links-always-help",
             lambda before, after: "node1",
-            Message("That was so after the first cut. Over which link would the nodes talk now?"),
+            Message(
+                "That was the result of the first failure, when one link still worked. Can the nodes communicate now?"
+            ),
         ),
         Distractor(
             "it-moves-away",
             lambda before, after: "node2",
-            Message("node2 does take it. Who tells node1 to let it go?"),
+            Message("node2 does start vip. Without fencing, does anything stop it on node1?"),
         ),
     ),
 )

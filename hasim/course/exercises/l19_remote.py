@@ -27,10 +27,10 @@ def has_same_key(session: Session) -> bool:
 
 SAME_KEY: Final = TaskExercise(
     name="remote/key",
-    title=Message("Exercise 1: web1 stays offline"),
+    title=Message("Exercise 1: A remote node that stays offline"),
     text=Message(
-        "`web1` was reinstalled last night. Since then the cluster cannot connect to it, although ping works, and `app` runs on "
-        "another node. Bring `app` back to web1."
+        "The remote node web1 was reinstalled last night. It responds to ping, but the cluster cannot "
+        "connect to it, so `app` is running on another node. Get `app` running on web1 again."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -43,7 +43,7 @@ SAME_KEY: Final = TaskExercise(
         {"remotes": ["web1"]},
     ),
     goals=(
-        TaskGoal(Message("app runs on web1"), lambda s: get_location(s, "app") == "web1"),
+        TaskGoal(Message("app is running on web1"), lambda s: get_location(s, "app") == "web1"),
         TaskGoal(
             Message("the cluster is connected to web1"),
             lambda s: (
@@ -57,14 +57,16 @@ SAME_KEY: Final = TaskExercise(
             "cleaned-the-symptom",
             lambda s: not has_same_key(s),
             Message(
-                "The connection is tried and refused, again and again. How do the cluster and web1 recognise each other?"
+                "web1 rejects every connection attempt. Check the key that the cluster nodes and web1 use to "
+                "authenticate each other."
             ),
         ),
         Misconception(
             "repaired-not-told",
             has_same_key,
             Message(
-                "web1 would accept the connection now. But the cluster remembers the failures, and does not try again."
+                "web1 would now accept the connection, but the failed starts are still recorded. The cluster does "
+                "not retry until you clean them up."
             ),
         ),
     ),
@@ -72,10 +74,11 @@ SAME_KEY: Final = TaskExercise(
 
 QUORUM: Final = QuizExercise(
     name="remote/quorum",
-    title=Message("Exercise 2: three of five"),
+    title=Message("Exercise 2: Remote nodes and quorum"),
     text=Message(
-        "Three nodes with Corosync, node1 to node3, and two remote nodes, web1 and web2. `no-quorum-policy` is not set, and there is no fencing. "
-        "`app` runs on web1. node2 and node3 lose power: three of five machines are left. Where will app run?"
+        "A cluster has three cluster nodes (node1, node2, and node3) and two remote nodes (web1 and "
+        "web2). `no-quorum-policy` has its default value, fencing is disabled, and `app` runs on web1. "
+        "Now node2 and node3 lose power, which leaves three of the five nodes. Where will `app` run?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -93,12 +96,15 @@ QUORUM: Final = QuizExercise(
         Distractor(
             "machines-vote",
             lambda before, after: "web1",
-            Message("Three of five would be a majority, if all of them had a vote. Who has one?"),
+            Message("Three out of five would be a majority if every node had a vote. Which nodes have one?"),
         ),
         Distractor(
             "the-last-member-takes-it",
             lambda before, after: "node1",
-            Message("node1 is alive. Count its votes: what does it do without quorum?"),
+            Message(
+                "node1 is still running, but it has only one of three votes. What does a partition without quorum "
+                "do by default?"
+            ),
         ),
     ),
 )

@@ -179,23 +179,22 @@ def build_task(number: int) -> TaskExercise:
     setup = build_setup(number, "own", inputs, cib=imported.cib.text(), dialect=str(imported.dialect))
     return TaskExercise(
         name=NAME,
-        title=Message("The weak spot"),
+        title=Message("Exercise 3: Find the single point of failure"),
         text=Message(
-            "This cluster was made for you. It runs well, and yet **a single fault** takes its service down until somebody "
-            "comes, or runs it twice.\n\n"
-            "1. **Find that fault.** Let something happen on the Board: a machine without power, a pulled cable, a cut line, a "
-            "gateway that is silent, a process that dies (perhaps more than once). If the cluster copes with it, *Undo*, and go "
-            "on looking.\n"
-            "2. **Repair the cluster** such that no single fault does that any more. *Undo* first: what you have found is "
-            "remembered.\n\n"
-            "*Check* lets every fault happen on a copy. *Another one* makes another cluster."
+            "This generated cluster looks healthy, but **a single fault** can either leave a service down "
+            "until manual recovery or make it run on two nodes at once.\n\n1. **Find the fault.** On the Board, "
+            "power off a node, unplug a cable, cut a link, power off the gateway, or kill a resource "
+            "(possibly several times). If the cluster recovers, click **Undo** and try another fault.\n2. "
+            "**Fix the cluster** so that it tolerates any single fault. Click **Undo** first. The fault that "
+            "you found still counts.\n\n**Check** tests every fault on a copy of the cluster. **New problem** "
+            "generates a different cluster."
         ),
         setup=setup,
         goals=(
-            TaskGoal(Message("what takes it down is found"), has_fatal_fault),
-            TaskGoal(Message("every service runs"), has_all_services),
+            TaskGoal(Message("you have found a fault that the cluster does not tolerate"), has_fatal_fault),
+            TaskGoal(Message("all services are running"), has_all_services),
             TaskGoal(
-                Message("no single fault takes a service down for good, or runs it twice"),
+                Message("no single fault leaves a service down or makes it run on two nodes"),
                 survives_single_faults,
             ),
         ),
@@ -204,34 +203,37 @@ def build_task(number: int) -> TaskExercise:
                 "nothing-has-happened",
                 lambda s: not list_faults(s),
                 Message(
-                    "All is well, and nothing has happened yet. Click a machine, a line or a resource, and break it."
+                    "You have not injected a fault yet. Click a node, a link, or a resource in the cluster diagram, "
+                    "and choose a fault."
                 ),
             ),
             Misconception(
                 "a-failover-is-no-outage",
                 lambda s: not has_fatal_fault(s),
                 Message(
-                    "The cluster has coped with that: a short wait is what it is there for. What would it not cope with? Read "
-                    "the configuration, and break what nobody seems to have thought of."
+                    "The cluster recovered from that fault, and a short outage during recovery is normal. Read the "
+                    "configuration, and look for a fault that it does not cover."
                 ),
             ),
             Misconception(
                 "fencing-switched-off",
                 lambda s: get_cluster_option(s, "stonith-enabled") == "false",
                 Message(
-                    "Two machines that no longer hear each other: each believes that the other is dead. Who makes sure of it?"
+                    "When two nodes cannot communicate, each one treats the other as failed. What ensures that only "
+                    "one of them runs the service?"
                 ),
             ),
             Misconception(
                 "one-is-left-out",
                 lambda s: not are_all_online(s),
-                Message("A machine that may not run anything takes nothing over."),
+                Message("A node that is not online cannot take over resources. Check the state of each node."),
             ),
             Misconception(
                 "seen-and-not-repaired",
                 has_all_services,
                 Message(
-                    "One fault is still enough. Let it happen once more, click the service that is down, and ask *Why?*"
+                    "A single fault can still cause an outage. Inject it again, click the affected resource, and "
+                    "choose “Why?”."
                 ),
             ),
         ),
