@@ -17,13 +17,26 @@ def read(lang: str, lesson: str) -> dict[str, Any]:
     return data
 
 
-TOLD = {
-    "16-storage": {"standby": "node1", "lost": "node2", "cut": "node1 and node2"},
-    "17-watchdog": {"unplug": "node1"},
-    "18-links": {"first": "node1", "second": "node1 and node2", "power": "node1"},
-    "19-remote": {"wish": "web1", "web-dies": "node1", "web-back": "node1", "cleanup": "web1", "host-dies": "web1"},
+STATED_RESULTS = {
+    "16-storage": {
+        "standby": "store was down for 1.2 seconds",
+        "lost": "node1 was fenced",
+        "cut": "fs runs on node1 and node2",
+    },
+    "17-watchdog": {"unplug": "db was down for 14.6 seconds", "frozen": "node2 was fenced"},
+    "18-links": {
+        "first": "node1 reports node1 and node2 as online",
+        "second": "node1 and node2 each act as the DC of a partition",
+        "power": "vip was down for 3.2 seconds",
+    },
+    "19-remote": {
+        "wish": "app runs on web1",
+        "web-dies": "app was down for 64.2 seconds",
+        "web-back": "node1 reports node1 and node2 as online",
+        "host-dies": "web1 was stopped or restarted",
+    },
 }
-"""Where the text of a lesson says that something runs after a cell; the other lessons have tests of their own."""
+"""The results of predictions that a lesson's text relies on. The other lessons have tests of their own."""
 LESSON_LANGUAGES = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
 FOLDERS = [f"{lang}{tools}" for lang in LESSON_LANGUAGES for tools in ("", "-pcs")]
 
@@ -70,5 +83,5 @@ def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str
         asked = [cell.id for cell in notebook.cells if cell.source.startswith("%%predict")]
         answers.append({cell: get_cell_output(notebook, cell).splitlines()[-1] for cell in asked})
     assert answers[0] == answers[1]
-    told = TOLD.get(lesson.removesuffix(".ipynb"), {}) if lang == "en" else {}
-    assert [] == [cell for cell, truth in told.items() if not answers[0][cell].endswith(f" runs on {truth}")]
+    stated = STATED_RESULTS.get(lesson.removesuffix(".ipynb"), {}) if lang == "en" else {}
+    assert [] == [cell for cell, truth in stated.items() if not answers[0][cell].endswith(f"? {truth}")]
