@@ -1,48 +1,49 @@
-"""What the site's front pages show and nobody types: the way into the first lesson, the course, the figures, a finding.
+"""The generated parts of the front pages: the launch button, the lesson list, an example finding and the accuracy.
 
-In `index.md` and `index-ja.md` a comment such as `<!-- course -->` marks the place of each part. It is made while the
-site is built. `python docs/front.py` plays the films anew that these pages and the README show.
+A comment such as `<!-- course -->` in `index.md` or `index-ja.md` marks where the site build inserts each part.
+Run `python docs/front.py` to regenerate the animations that these pages and the README show.
 """
 
 from __future__ import annotations
 
 import html
-import json
 import re
 from collections.abc import Callable
 from pathlib import Path
 
 from hasim import Session
+from hasim.course.lessons import LESSONS
 from hasim.export.animated_svg import render_animated_svg
+from hasim.i18n import translate
 from hasim.views.animation import build_animations
 
 HERE = Path(__file__).resolve().parent
-NOTEBOOKS = HERE.parent / "notebooks"
 FRONT = {"en": "index.md", "ja": "index-ja.md"}
 FILMS = {"en": "failover.svg", "ja": "failover-ja.svg"}
 FIRST = "01-failover"
-PLAY = {"en": "Break it now", "ja": "今すぐ壊してみる"}
+PLAY = {"en": "Start the lesson", "ja": "レッスンを始める"}
 HINT = {
-    "en": "Opens in your browser. Nothing to install, no account.",
-    "ja": "ブラウザで開きます。インストールもアカウントも要りません。",
+    "en": "The lesson runs in your browser. You do not need to install anything or sign in.",
+    "ja": "レッスンはブラウザ上で動作します。インストールやログインは必要ありません。",
 }
-FOUND_BY = {
-    "en": "Learn Pacemaker and Corosync in your browser: a simulated high-availability cluster to break and repair "
-    "with the real commands, 19 lessons, nothing to install.",
-    "ja": "Pacemaker と Corosync をブラウザで学ぶ。壊して直せる高可用性クラスタと 19 のレッスン。インストール不要。",
+ACCURACY = {"en": "**{right} of {cases}**", "ja": "{cases} 件中 **{right}**"}
+DESCRIPTION = {
+    "en": "Learn Pacemaker and Corosync in your browser. Run real commands on a simulated high-availability cluster "
+    f"in {len(LESSONS)} interactive lessons.",
+    "ja": "Pacemaker と Corosync をブラウザで学べる教材です。"
+    f"全 {len(LESSONS)} レッスンで、シミュレートされた高可用性クラスタを実際のコマンドで操作します。",
 }
-"""What search engines show of a front page."""
-MINUTES = {"en": "{} min", "ja": "{} 分"}
+"""The summary that search engines show."""
 
 
 def button(lang: str, lesson: str, root: str) -> str:
-    """The button that opens a lesson live; `root` leads from the page to the site's top."""
+    """Return a button that opens a lesson in JupyterLite. `root` is the relative URL of the site's root."""
     address = f"{root}live/lab/index.html?path={lang}/{lesson}.ipynb"
     return f'<p class="hasim-play"><a href="{address}">{PLAY[lang]}</a> <span>{HINT[lang]}</span></p>'
 
 
 def film(lang: str) -> str:
-    """The web server dies three times, as an animated picture (SVG): lesson 1 without its words."""
+    """Return an animated SVG image of the failover in lesson 1."""
     session = Session("tutorial", lang=lang)
     for _ in range(3):
         session.run("node1", "pkill -9 httpd")
@@ -52,40 +53,26 @@ def film(lang: str) -> str:
     return render_animated_svg(frames, lang, " ".join(each.summary for each in found))
 
 
-def minutes() -> dict[str, int]:
-    """How long each lesson takes, by its number, as the teacher's guide says."""
-    guide = (HERE / "how-to/teach.md").read_text(encoding="utf-8")
-    return {f"{int(number):02}": int(time) for number, time in re.findall(r"(?m)^\| (\d+) [^|]+\| (\d+) \|", guide)}
-
-
-def title(lang: str, lesson: str) -> str:
-    """The heading of a lesson, without the word for "lesson" and its number."""
-    cells = json.loads((NOTEBOOKS / lang / f"{lesson}.ipynb").read_text(encoding="utf-8"))["cells"]
-    heading = "".join(cells[0]["source"]).splitlines()[0].removeprefix("# ")
-    name = re.sub(r"^\S+ \d+: ", "", heading)
-    return name[:1].upper() + name[1:]
-
-
 def course(lang: str, live: bool) -> str:
-    """The lessons in order, each with its time, and a link to it: live if the site has that, else to read."""
-    times, lines = minutes(), []
-    for path in sorted((NOTEBOOKS / lang).glob("*.ipynb")):
-        place = f"live/lab/index.html?path={lang}/{path.name}" if live else f"lessons/{lang}/{path.stem}.html"
-        time = times.get(path.stem[:2])
-        told = f" <span>{MINUTES[lang].format(time)}</span>" if time else ""
-        lines.append(f'<li><a href="{place}">{html.escape(title(lang, path.stem))}</a>{told}</li>')
-    return f'<ol class="hasim-course">{"".join(lines)}</ol>'
+    """Return the list of lessons, with the core path in bold. If `live`, the links open the lessons in JupyterLite."""
+    items = []
+    for lesson in LESSONS:
+        url = f"live/lab/index.html?path={lang}/{lesson.name}.ipynb" if live else f"lessons/{lang}/{lesson.name}.html"
+        link = f'<a href="{url}">{html.escape(lesson.title.render(lang))}</a>'
+        duration = translate("course.minutes", lang, count=lesson.minutes)
+        items.append(f"<li>{f'<strong>{link}</strong>' if lesson.is_core else link} <span>{duration}</span></li>")
+    return f'<ol class="hasim-course">{"".join(items)}</ol>'
 
 
 def figures() -> tuple[int, int]:
-    """Of how many cases of Pacemaker's own regression suite every score is right, and how many there are."""
+    """Return the number of regression cases that match completely, and the total number of cases."""
     page = (HERE / "reference/coverage.md").read_text(encoding="utf-8")
     rows = [(int(right), int(of)) for right, of in re.findall(r"(?m)^\| [^|]+ \| (\d+) \| (\d+) \|$", page)]
     return min(rows)
 
 
 def finding(lang: str) -> str:
-    """The first thing that `hasim check` says of the tutorial's cluster."""
+    """Return the first finding of `hasim check` for the tutorial's cluster."""
     from hasim.analysis.check_command import CheckOptions, run_check
     from hasim.importers import parse_config
 
@@ -98,7 +85,7 @@ def finding(lang: str) -> str:
 
 
 def fill(text: str, lang: str, live: bool) -> str:
-    """A front page with its computed parts in the places of their comments."""
+    """Return a front page with the generated parts in place of their comments."""
     right, cases = figures()
     parts: dict[str, Callable[[], str]] = {
         "play": lambda: button(lang, FIRST, "") if live else "",
@@ -109,8 +96,8 @@ def fill(text: str, lang: str, live: bool) -> str:
         if f"<!-- {name} -->" in text:
             part = made()
             text = text.replace(f"<!-- {name} -->", f"```{{raw}} html\n{part}\n```" if part else "")
-    head = f'---\nmyst:\n  html_meta:\n    "description lang={lang}": "{FOUND_BY[lang]}"\n---\n\n'
-    return head + text.replace("<!-- right -->", f"**{right} / {cases}**")
+    head = f'---\nmyst:\n  html_meta:\n    "description lang={lang}": "{DESCRIPTION[lang]}"\n---\n\n'
+    return head + text.replace("<!-- right -->", ACCURACY[lang].format(right=right, cases=cases))
 
 
 if __name__ == "__main__":

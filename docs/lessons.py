@@ -28,10 +28,10 @@ PROCESSES = 2
 TIMEOUT = 300
 """The longest time, in seconds, that a cell may take."""
 LIVE = {
-    "en": "A page to read: what a cell changed is shown below it. To press the buttons, answer "
-    "the questions and do the exercises, open the lesson live: `hasim lab {name}`.",
-    "ja": "これは読むためのページです。セルの実行で変わったことは、そのセルの下に示してあります。ボタンを押し、"
-    "予想に答え、演習を解くには、レッスンを開いてください: `hasim lab {name} --lang ja`",
+    "en": "This is a read-only copy of the lesson. To use the Board, make predictions, and solve the exercises, "
+    "run `hasim lab {name}`.",
+    "ja": "このページは閲覧専用です。ボードの操作、予想、演習を行うには、"
+    "`hasim lab {name} --lang ja` を実行してください。",
 }
 
 

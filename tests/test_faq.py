@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from docs.generators.questions import QUESTIONS, TITLES, FaqEntry, render_page
+from docs.generators.questions import PAGES, QUESTIONS, FaqEntry, render_page
 from hasim.i18n import LANGUAGES
-from tests.support import ROOT
 
 MOST_LINES = 5
 
@@ -20,4 +19,4 @@ def test_the_first_line_is_the_true_cause(question: FaqEntry) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_pages_are_up_to_date(lang: str) -> None:
     """Regenerate with ``python -m docs.generators.questions``."""
-    assert (ROOT / "docs" / f"{TITLES[lang][3]}.md").read_text(encoding="utf-8") == render_page(lang)
+    assert PAGES[lang].read_text(encoding="utf-8") == render_page(lang)

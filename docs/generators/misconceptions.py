@@ -1,29 +1,79 @@
-"""Update the table of misconceptions in the teacher's guide: ``python -m docs.generators.misconceptions``."""
+"""Update the tables of lessons, course plans and misconceptions in the instructor's guide.
+
+Run ``python -m docs.generators.misconceptions``, or ``python -m docs.update`` to update all pages.
+"""
 
 import re
+from collections.abc import Iterable
+from dataclasses import dataclass
 from pathlib import Path
 
 from hasim.course import TaskExercise, load_exercises
+from hasim.course.lessons import LESSONS, get_lesson
+from hasim.i18n import translate
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = {"en": DOCS / "how-to/teach.md", "ja": DOCS / "how-to/teach-ja.md"}
-HEADS = {"en": "| exercise | misconception | the hint |", "ja": "| 演習 | 誤解 | ヒント |"}
-PLACE = re.compile(r"(<!-- misconceptions -->\n).*?(<!-- /misconceptions -->)", re.DOTALL)
+HEADERS = {
+    "lessons": {
+        "en": "Lesson | Title | Type | Duration | Prerequisite",
+        "ja": "レッスン | タイトル | 区分 | 所要時間 | 前提",
+    },
+    "plans": {"en": "Format | Lessons | Duration", "ja": "日程 | レッスン | 所要時間"},
+    "misconceptions": {"en": "Exercise | Misconception | Hint", "ja": "演習 | 誤解 | ヒント"},
+}
+SECTION = re.compile(r"(?s)(<!-- (\w+) -->\n).*?(<!-- /\2 -->)")
 
 
-def render_table(lang: str) -> str:
-    """Return the table of misconceptions, with the exercise, name and hint of each."""
-    rows = [
-        f"| `{exercise.name}` | `{mistake.name}` | {mistake.hint.render(lang)} |"
-        for exercise in load_exercises().values()
-        for mistake in (exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors)
-    ]
-    return "\n".join([HEADS[lang], "|---|---|---|", *rows, ""])
+@dataclass(frozen=True, slots=True)
+class CoursePlan:
+    """A selection of lessons, by number, for a class that has `minutes` of teaching time."""
+
+    name: dict[str, str]
+    minutes: int
+    lessons: tuple[int, ...]
+
+
+PLANS = (
+    CoursePlan({"en": "One hour", "ja": "1 時間"}, 60, (1, 4)),
+    CoursePlan({"en": "Half a day", "ja": "半日"}, 180, tuple(lesson.number for lesson in LESSONS if lesson.is_core)),
+    CoursePlan({"en": "One day", "ja": "1 日"}, 360, (1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15)),
+    CoursePlan({"en": "Two days", "ja": "2 日"}, 720, tuple(lesson.number for lesson in LESSONS)),
+)
+
+
+def _list_lessons(lang: str) -> Iterable[tuple[object, ...]]:
+    for lesson in LESSONS:
+        kind = translate("course.core" if lesson.is_core else "course.optional", lang)
+        duration = translate("course.minutes", lang, count=lesson.minutes)
+        yield lesson.number, lesson.title.render(lang), kind, duration, lesson.prerequisite or ""
+
+
+def _list_plans(lang: str) -> Iterable[tuple[object, ...]]:
+    separator, everything = {"en": (", ", "All"), "ja": ("、", "すべて")}[lang]
+    for plan in PLANS:
+        numbers = everything if len(plan.lessons) == len(LESSONS) else separator.join(map(str, plan.lessons))
+        minutes = sum(get_lesson(number).minutes for number in plan.lessons)
+        yield plan.name[lang], numbers, translate("course.minutes", lang, count=minutes)
+
+
+def _list_misconceptions(lang: str) -> Iterable[tuple[object, ...]]:
+    for exercise in load_exercises().values():
+        for mistake in exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors:
+            yield f"`{exercise.name}`", f"`{mistake.name}`", mistake.hint.render(lang).replace("|", r"\|")
+
+
+def render_table(name: str, lang: str) -> str:
+    """Return the Markdown table of "lessons", "plans" or "misconceptions"."""
+    rows = {"lessons": _list_lessons, "plans": _list_plans, "misconceptions": _list_misconceptions}[name](lang)
+    header = HEADERS[name][lang]
+    lines = [header, re.sub(r"[^|]+", "---", header), *(" | ".join(map(str, row)) for row in rows)]
+    return "".join(f"| {line} |\n" for line in lines)
 
 
 def render_guide(text: str, lang: str) -> str:
-    """Return the guide with an updated table."""
-    return PLACE.sub(lambda match: f"{match[1]}\n{render_table(lang)}\n{match[2]}", text)
+    """Return the guide with its tables updated."""
+    return SECTION.sub(lambda match: f"{match[1]}\n{render_table(match[2], lang)}\n{match[3]}", text)
 
 
 if __name__ == "__main__":

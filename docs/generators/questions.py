@@ -1,8 +1,7 @@
-"""Frequently asked questions about a cluster, each with a short reproduction.
+"""Common cluster problems, each with a short reproduction.
 
-`python -m docs.generators.questions` writes ``docs/how-to/troubleshoot.md`` and
-``docs/how-to/troubleshoot-ja.md``. tests/test_faq.py
-checks that they are current and that the answers are correct.
+``python -m docs.generators.questions`` writes the troubleshooting guide in both languages. tests/test_faq.py checks
+that the pages are up to date and that each explanation names the right cause.
 """
 
 from __future__ import annotations
@@ -11,10 +10,12 @@ import contextlib
 import io
 from dataclasses import dataclass
 
+from hasim import Session
 from scripts import ROOT
 
+SETTLE = "session.settle()"
 NO_FENCING = "property stonith-enabled=false"
-BOARDS = (
+IPMI_DEVICES = (
     "primitive f1 stonith:fence_ipmilan params ip=192.168.0.101 username=x pcmk_host_list=node1",
     "primitive f2 stonith:fence_ipmilan params ip=192.168.0.102 username=x pcmk_host_list=node2",
 )
@@ -22,10 +23,10 @@ BOARDS = (
 
 @dataclass(frozen=True, slots=True)
 class FaqEntry:
-    """One question, reproduced by the crm statements in `configure` and the Python lines in `steps`.
+    """A problem, reproduced by the crm statements in `configure` and the Python lines in `steps`.
 
-    `about` is its subject. `true` must appear in the first line of the answer, and `source` is the evidence for it.
-    `en` and `ja` hold the question and its background.
+    `en` and `ja` hold the symptom and the advice. `about` is the resource or node to explain. `true` must appear in
+    the first line of the explanation, and `source` is the documentation that confirms it.
     """
 
     en: tuple[str, str]
@@ -37,281 +38,328 @@ class FaqEntry:
     steps: tuple[str, ...] = ()
 
     def code(self, lang: str) -> str:
-        """At most five lines that reproduce it."""
+        """Return the reproduction, which needs only `Session` to be imported."""
         statements = "\\n".join(statement.replace('"', '\\"') for statement in self.configure)
-        spoken = ', lang="ja"' if lang == "ja" else ""
-        return "\n".join(
-            (
-                "from hasim import Session",
-                f'session = Session("two-servers", configure="{statements}"{spoken})',
-                *self.steps,
-                f'print(session.why("{self.about}"))',
-            )
-        )
+        language = ', lang="ja"' if lang == "ja" else ""
+        start = f'session = Session("two-servers", configure="{statements}"{language})'
+        return "\n".join((start, *self.steps, f'print(session.why("{self.about}"))'))
 
     def answer(self, lang: str) -> str:
         """Run the reproduction and return its output."""
         printed = io.StringIO()
         with contextlib.redirect_stdout(printed):
-            exec(compile(self.code(lang), self.en[0], "exec"), {})
+            exec(compile(self.code(lang), self.en[0], "exec"), {"Session": Session})
         return printed.getvalue()
-
-
-SETTLE = "session.settle()"
-
-
-def typed(line: str, node: str = "node1") -> str:
-    """Return the code that runs a command and lets it take effect."""
-    return f"session.settle(); session.run({node!r}, {line!r}); session.settle()".replace("'", '"')
 
 
 QUESTIONS = (
     FaqEntry(
         (
-            "Why does nothing start?",
+            "No resources start in a new cluster",
             (
-                "A fresh cluster waits for a fence device: without one it cannot make sure that a lost node is "
-                "off, so it "
-                "starts nothing."
+                "Fencing is enabled by default, and Pacemaker starts no resources until a fence device is configured. "
+                "Configure one. In a test cluster only, you can set `stonith-enabled=false` instead."
             ),
         ),
         (
-            "なぜ何も起動しないのですか",
+            "新しいクラスタでリソースが起動しない",
             (
-                "新しいクラスタはフェンスデバイスを待っています。それがないと、失われたノードを確実に止められない"
-                "からです。"
+                "フェンシングはデフォルトで有効なため、フェンスデバイスを設定するまでリソースは起動しません。"
+                "フェンスデバイスを設定してください。テスト用のクラスタに限り、"
+                "`stonith-enabled=false` を設定する方法もあります。"
             ),
         ),
         ("primitive app Dummy",),
         "app",
         "no fence device",
-        'Pacemaker Explained, cluster option "stonith-enabled"',
-        (SETTLE,),
+        "Pacemaker Explained, `stonith-enabled`",
     ),
     FaqEntry(
         (
-            "A node is lost. Why does nobody take over?",
+            "Resources do not fail over after a node fails",
             (
-                "What ran there may still run. Until the node is known to be off, starting it elsewhere could "
-                "destroy data."
+                "Pacemaker must fence the failed node before it starts the node's resources elsewhere. In this "
+                "example, fencing fails because the node name is misspelled. Correct `pcmk_host_list` or "
+                "`pcmk_host_map` of the fence device."
             ),
         ),
         (
-            "ノードが失われたのに、なぜ引き継がれないのですか",
+            "ノードが故障してもフェイルオーバーしない",
             (
-                "そこで動いていたものは、まだ動いているかもしれません。確実に止まるまで、ほかで起動するとデータを"
-                "壊す恐れがあります。"
+                "Pacemaker は、故障したノードをフェンシングしてから、リソースを別のノードで起動します。この例では、"
+                "ノード名に誤りがあるためフェンシングに失敗しています。"
+                "フェンスデバイスの `pcmk_host_list` または `pcmk_host_map` を修正してください。"
             ),
         ),
         ("primitive app Dummy", "primitive f stonith:fence_ipmilan params ip=192.168.0.101 pcmk_host_list=nod1"),
         "app",
         "no fence device lists it as a target",
-        "Pacemaker Explained, fencing; the fencer looks a target up in pcmk_host_list and pcmk_host_map",
-        (SETTLE, 'session.fault("power-off", node=session.running()["app"][0]); session.settle()'),
+        "Pacemaker Explained, `pcmk_host_list`",
+        ('session.power(session.running()["app"][0], on=False)',),
     ),
     FaqEntry(
         (
-            "One of two nodes came back alone. Why does it start nothing?",
-            "With two_node each node has quorum alone, but only after both have been up together once since the start.",
+            "One node of a two-node cluster starts no resources after a reboot",
+            (
+                "The `two_node` option also enables `wait_for_all`. After the whole cluster has been down, a node has "
+                "no quorum until it has contacted the other node. Start the second node."
+            ),
         ),
         (
-            "2 ノードの片方だけ起動すると、なぜ何も動かないのですか",
-            "two_node では 1 ノードでもクォーラムを持てますが、起動後に両ノードが一度そろってからです。",
+            "2 ノードクラスタの片方だけを起動すると、リソースが起動しない",
+            (
+                "`two_node` を設定すると `wait_for_all` も有効になります。クラスタ全体が停止した後は、"
+                "もう一方のノードと一度通信するまでクォーラムを得られません。もう一方のノードも起動してください。"
+            ),
         ),
         ("primitive app Dummy", NO_FENCING),
         "app",
         "wait_for_all",
-        "votequorum(5), two_node and wait_for_all",
+        "votequorum(5), `wait_for_all`",
         (
-            'session.settle(); [session.fault("power-off", node=node) for node in session.nodes]',
-            'session.fault("power-on", node="node1"); session.wait(120); session.settle()',
+            'session.power("node1", on=False, settle=False)',
+            'session.power("node2", on=False)',
+            'session.power("node1", on=True)',
         ),
     ),
     FaqEntry(
         (
-            "Why is a healthy service restarted again and again?",
+            "A healthy resource restarts repeatedly",
             (
-                "Its monitor takes longer than the timeout of the operation. For the cluster that is a failure "
-                "like any other."
+                "The monitor operation takes longer than its timeout, and Pacemaker treats each timeout as a failure. "
+                "Increase the `timeout` of the operation."
             ),
         ),
         (
-            "正常なサービスが、なぜ何度も再起動されるのですか",
-            "モニターがタイムアウトまでに終わりません。クラスタにとっては、ほかの故障と同じです。",
+            "正常なリソースが再起動を繰り返す",
+            (
+                "monitor 操作がタイムアウトまでに完了しないため、故障と判断されています。"
+                "操作の `timeout` を長くしてください。"
+            ),
         ),
         ("primitive app ocf:pacemaker:Dummy params op_sleep=6 op monitor interval=10 timeout=5", NO_FENCING),
         "app",
         "timed out",
-        "Pacemaker Explained, operation property timeout",
+        "Pacemaker Explained, `timeout`",
         ("session.wait(60)",),
     ),
     FaqEntry(
         (
-            "A stop failed. Why does the cluster do nothing any more?",
+            "A resource is blocked after a failed stop",
             (
-                "Without fencing nobody can make sure that the resource has stopped, so it is left alone until "
-                "it is repaired."
+                "Without fencing, Pacemaker cannot be sure that the resource has stopped, so it takes no further "
+                "action on it. Fix the cause, make sure that the resource is stopped, and clean it up."
             ),
         ),
         (
-            "停止に失敗したあと、なぜクラスタは何もしないのですか",
-            "フェンシングがないと停止を確かめられません。修復するまで、そのリソースには手を出しません。",
+            "停止に失敗したリソースがブロックされる",
+            (
+                "フェンシングが無効な場合、Pacemaker はリソースが停止したことを保証できないため、"
+                "そのリソースの操作を中止します。原因を取り除き、リソースが停止していることを確認してから、"
+                "クリーンアップしてください。"
+            ),
         ),
         ("primitive app ocf:pacemaker:Dummy params op_sleep=3 op stop interval=0 timeout=2", NO_FENCING),
         "app",
         "stop operation failed",
-        'Pacemaker Explained, operation property on-fail: "block" for a stop without fencing',
-        (typed("crm resource stop app"),),
+        "Pacemaker Explained, `on-fail`",
+        ('session.run("node1", "crm resource stop app")', SETTLE),
     ),
     FaqEntry(
         (
-            "Why was my node fenced?",
-            "With fencing, a resource that cannot be stopped costs its node: only so it can be started elsewhere.",
+            "A healthy node was fenced",
+            (
+                "If a resource fails to stop, Pacemaker fences the node so that the resource can safely start "
+                "elsewhere. Look for a failed stop operation in the logs, and check that its timeout is long enough."
+            ),
         ),
         (
-            "なぜノードがフェンスされたのですか",
+            "正常なノードがフェンシングされた",
             (
-                "フェンシングがあると、停止できないリソースのためにノードごと止めます。そうしないと、ほかで起動で"
-                "きません。"
+                "リソースの停止に失敗すると、Pacemaker は別のノードで安全に起動できるように、"
+                "そのノードをフェンシングします。失敗した stop 操作をログで探し、"
+                "タイムアウトが短すぎないか確認してください。"
             ),
         ),
         (
             "primitive app ocf:pacemaker:Dummy params op_sleep=3 op stop interval=0 timeout=2",
-            *BOARDS,
+            IPMI_DEVICES[0],
+            IPMI_DEVICES[1],
             "location here app inf: node2",
         ),
         "node2",
         "stop operation of app failed",
-        'Pacemaker Explained, operation property on-fail: "fence" for a stop with fencing',
-        (typed("crm resource stop app"),),
+        "Pacemaker Explained, `on-fail`",
+        ('session.run("node1", "crm resource stop app")', SETTLE),
     ),
     FaqEntry(
         (
-            "The nodes do not see each other. What happened?",
-            "Both run and each holds the other for lost. Without fencing, both run the resource: a split brain.",
+            "Each node reports that the other is offline",
+            (
+                "The nodes cannot communicate. Without fencing, both run the resources, a situation called **split "
+                "brain**. Repair the network and configure fencing."
+            ),
         ),
         (
-            "ノードが互いに見えません。何が起きたのですか",
+            "各ノードが相手をオフラインと表示する",
             (
-                "両方とも動いていて、互いに相手を失ったと考えています。フェンシングがないと両方で動きます（スプリ"
-                "ットブレイン）。"
+                "ノード間の通信が途絶えています。フェンシングが無効な場合は、"
+                "両方のノードでリソースが稼働します（**スプリットブレイン**）。ネットワークを復旧し、"
+                "フェンシングを設定してください。"
             ),
         ),
         ("primitive app Dummy", NO_FENCING),
         "node2",
         "network partition",
-        "corosync_overview(8); Pacemaker Explained, fencing",
-        ('session.settle(); session.fault("cut", between=["node1", "node2"]); session.settle()',),
+        "corosync_overview(8); Pacemaker Explained, *Fencing*",
+        ('session.fault("cut", between=["node1", "node2"])', SETTLE),
     ),
     FaqEntry(
         (
-            "Both nodes want to fence each other. Who wins?",
-            "After a split each side asks for the other to be fenced. A delay on one device decides who is faster.",
+            "Two nodes try to fence each other",
+            (
+                "After a network partition, each node of a two-node cluster tries to fence the other. Set "
+                "`pcmk_delay_base` on the device that fences the node that should survive."
+            ),
         ),
         (
-            "両ノードが互いをフェンスしようとすると、どちらが残りますか",
-            "分断されると、どちらも相手のフェンスを求めます。片方のデバイスに遅延を付けると、残る側が決まります。",
+            "2 台のノードが互いをフェンシングしようとする",
+            (
+                "2 ノードクラスタでネットワーク分断が発生すると、両方のノードが相手をフェンシングしようとします。"
+                "残したいノードを対象とするフェンスデバイスに `pcmk_delay_base` を設定してください。"
+            ),
         ),
-        (
-            "primitive app Dummy",
-            BOARDS[0] + " pcmk_delay_base=15s",
-            BOARDS[1],
-        ),
+        ("primitive app Dummy", IPMI_DEVICES[0] + " pcmk_delay_base=15s", IPMI_DEVICES[1]),
         "node2",
         "It was fenced",
-        "pacemaker-fenced(7), pcmk_delay_base",
-        ('session.settle(); session.fault("cut", between=["node1", "node2"]); session.wait(10)',),
+        "pacemaker-fenced(7), `pcmk_delay_base`",
+        ('session.fault("cut", between=["node1", "node2"])', "session.wait(10)"),
     ),
     FaqEntry(
         (
-            "I moved it once. Why does it not come back, or run nowhere?",
-            "A move is a constraint that stays until it is cleared.",
+            "A resource does not fail over after a manual move",
+            (
+                "Moving or banning a resource creates a location constraint that remains until you remove it. Run `crm "
+                "resource unmove` or `pcs resource clear`."
+            ),
         ),
         (
-            "一度移動しただけなのに、なぜ戻らない、または動かないのですか",
-            "move は制約を作り、それはクリアするまで残ります。",
+            "手動で移動したリソースがフェイルオーバーしない",
+            (
+                "リソースの移動や配置禁止を行うと配置制約が作成され、削除するまで残ります。"
+                "`crm resource unmove` または `pcs resource clear` を実行してください。"
+            ),
         ),
         ("primitive app Dummy", NO_FENCING),
         "app",
         "cli-ban-app-on-node1",
-        "crm_resource(8), --ban and --clear",
-        (typed("crm resource ban app node1"), typed("crm node standby node2")),
+        "crm_resource(8), `--clear`",
+        ('session.run("node1", "crm resource ban app node1")', SETTLE, 'session.standby("node2")'),
     ),
     FaqEntry(
         (
-            "Why does it move back by itself?",
-            "A preference that is stronger than the stickiness takes it back as soon as the node is there again.",
+            "A resource fails back unexpectedly",
+            (
+                "If a location preference is higher than the resource's stickiness, the resource returns as soon as "
+                "the preferred node is available. To prevent this, increase `resource-stickiness`."
+            ),
         ),
         (
-            "なぜ勝手に元のノードへ戻るのですか",
-            "配置の優先度が stickiness より強いと、ノードが戻りしだい移ります。",
+            "リソースが意図せずフェイルバックする",
+            (
+                "配置の優先度がスティッキネスより高い場合、優先するノードが復旧するとリソースはすぐに戻ります。"
+                "これを防ぐには、`resource-stickiness` を大きくしてください。"
+            ),
         ),
         ("primitive app Dummy meta resource-stickiness=100", "location prefer app 200: node1", NO_FENCING),
         "app",
         "prefer",
-        "Pacemaker Explained, resource-stickiness and location constraints",
-        (typed("crm node standby node1"), typed("crm node online node1")),
+        "Pacemaker Explained, `resource-stickiness`",
+        ('session.standby("node1")', 'session.online("node1")'),
     ),
     FaqEntry(
         (
-            "Why did the preferred node not get it back?",
-            "It stays where it runs as long as its stickiness is worth more than the preference.",
+            "A resource does not return to its preferred node",
+            (
+                "A resource stays on its current node while its stickiness is higher than the location preference. "
+                "Move it manually, or raise the preference above the stickiness."
+            ),
         ),
         (
-            "優先ノードが復帰したのに、なぜ戻らないのですか",
-            "stickiness が優先度より強いあいだは、いまの場所に留まります。",
+            "リソースが優先するノードに戻らない",
+            (
+                "スティッキネスが配置の優先度より高い間は、リソースは現在のノードにとどまります。手動で移動するか、"
+                "優先度をスティッキネスより高くしてください。"
+            ),
         ),
         ("primitive app Dummy meta resource-stickiness=100", "location prefer app 50: node1", NO_FENCING),
         "app",
         "(50) on node1",
-        "Pacemaker Explained, resource-stickiness",
-        (typed("crm node standby node1"), typed("crm node online node1")),
+        "Pacemaker Explained, `resource-stickiness`",
+        ('session.standby("node1")', 'session.online("node1")'),
     ),
     FaqEntry(
         (
-            "It is repaired. Why does it still not start?",
-            "Failures are remembered until somebody cleans them up, or failure-timeout is over.",
+            "A resource does not start after you fix it",
+            (
+                "The resource has reached its migration threshold on every node. Clean it up to reset the fail counts, "
+                "or set `failure-timeout` so that they expire automatically."
+            ),
         ),
         (
-            "直したのに、なぜまだ起動しないのですか",
-            "故障は、クリーンアップするか failure-timeout が過ぎるまで記憶されます。",
+            "原因を取り除いてもリソースが起動しない",
+            (
+                "すべてのノードで、フェイルカウントがしきい値（`migration-threshold`）に達しています。"
+                "クリーンアップしてフェイルカウントをリセットするか、"
+                "自動的にリセットされるように `failure-timeout` を設定してください。"
+            ),
         ),
         ("primitive app Dummy meta migration-threshold=1", NO_FENCING),
         "app",
         "fail count",
-        "Pacemaker Explained, migration-threshold and failure-timeout",
-        (typed("crm_resource -F -r app -N node1"), typed("crm_resource -F -r app -N node2")),
+        "Pacemaker Explained, `migration-threshold`",
+        (
+            'session.run("node1", "crm_resource --fail -r app -N node1; crm_resource --wait")',
+            'session.run("node1", "crm_resource --fail -r app -N node2")',
+            SETTLE,
+        ),
     ),
     FaqEntry(
         (
-            "Nothing is promoted. Why?",
-            "An instance is promoted only where nothing forbids it; target-role may ask for none at all.",
+            "No instance of a promotable clone is promoted",
+            (
+                "In this example, `target-role=Unpromoted` prevents promotion. Remove the meta-attribute. If it is not "
+                "set, check the promotion scores and the constraints on the promoted role."
+            ),
         ),
         (
-            "なぜどこでも昇格しないのですか",
+            "昇格可能クローンがどのノードでも昇格しない",
             (
-                "昇格は、それを妨げるものがないノードだけで行われます。target-role で昇格しないよう指定されている"
-                "こともあります。"
+                "この例では、`target-role=Unpromoted` によって昇格が禁止されています。このメタ属性を削除してください。"
+                "設定されていない場合は、昇格スコアと、昇格済みのロールに対する制約を確認してください。"
             ),
         ),
         ("primitive db ocf:pacemaker:Stateful", "clone c db meta promotable=true target-role=Unpromoted", NO_FENCING),
         "db",
         "target-role=Unpromoted",
-        "Pacemaker Explained, target-role",
-        (SETTLE,),
+        "Pacemaker Explained, `target-role`",
     ),
     FaqEntry(
         (
-            "After a split, DRBD promotes nobody. Why?",
+            "DRBD is not promoted after a network partition",
             (
-                "Its fence handler left a constraint: only the node with the good data may be promoted, until "
-                "the other has "
-                "caught up."
+                "DRBD's fence handler has added a constraint that allows promotion only on the node with the latest "
+                "data. Start that node and let DRBD resynchronize. Removing the constraint manually can cause data "
+                "loss."
             ),
         ),
         (
-            "分断のあと、DRBD がどこでも昇格しません。なぜですか",
-            "DRBD のフェンスハンドラが制約を残しました。同期が済むまで、正しいデータを持つノードだけが昇格できます。",
+            "ネットワーク分断の後、DRBD が昇格しない",
+            (
+                "DRBD のフェンスハンドラが、最新のデータを持つノードにだけ昇格を許可する制約を追加しています。"
+                "そのノードを起動し、再同期が完了するまで待ってください。制約を手動で削除すると、"
+                "データを失うおそれがあります。"
+            ),
         ),
         (
             "primitive r0 ocf:pacemaker:Stateful",
@@ -321,17 +369,24 @@ QUESTIONS = (
         ),
         "r0",
         "drbd-fence-by-handler",
-        "DRBD User's Guide, resource-level fencing; crm_simulate on such a configuration",
-        ('session.settle(); session.fault("power-off", node="node1"); session.settle()',),
+        "DRBD User's Guide, *Resource-level fencing*",
+        ('session.power("node1", on=False)',),
     ),
     FaqEntry(
         (
-            "The gateway does not answer. Why does everything stop?",
-            "A rule forbids nodes that cannot reach it. Where none can, the resource has no place left.",
+            "All resources stop when the gateway is down",
+            (
+                "A rule bans the resources from nodes that cannot reach the gateway, and no node can reach it. Ping "
+                "several hosts, or replace the ban with a location preference."
+            ),
         ),
         (
-            "ゲートウェイが応答しないと、なぜ全部止まるのですか",
-            "ゲートウェイに届かないノードを禁じるルールがあります。どのノードからも届かないと、置き場がなくなります。",
+            "ゲートウェイが停止すると、すべてのリソースが停止する",
+            (
+                "ゲートウェイと通信できないノードへの配置をルールで禁止しているため、"
+                "稼働できるノードがなくなっています。ping の宛先を複数にするか、"
+                "配置禁止の代わりに優先度を使用してください。"
+            ),
         ),
         (
             "primitive p ocf:pacemaker:ping params host_list=192.168.0.1 dampen=1 op monitor interval=5",
@@ -342,101 +397,131 @@ QUESTIONS = (
         ),
         "app",
         "cannot reach 192.168.0.1",
-        "Pacemaker Explained, moving resources due to connectivity changes",
-        (
-            'session.settle(); session.fault("host-down", host="192.168.0.1")',
-            "session.wait(30); session.settle()",
-        ),
+        "Pacemaker Explained, `ocf:pacemaker:ping`",
+        ('session.fault("host-down", host="192.168.0.1")', "session.wait(30)", SETTLE),
     ),
     FaqEntry(
         (
-            "The network of the clients is gone. Why does nothing fail over?",
-            "Nothing in the configuration looks at that network: for the cluster, both nodes are as good.",
+            "Resources do not fail over when the client network fails",
+            (
+                "Pacemaker does not monitor the client network by default. Add a cloned `ocf:pacemaker:ping` resource "
+                "and a location rule that uses its node attribute."
+            ),
         ),
         (
-            "クライアント側のネットワークが切れたのに、なぜ切り替わらないのですか",
-            "その経路を見ている設定がありません。クラスタから見れば、どちらのノードも同じです。",
+            "クライアント側のネットワークが故障してもフェイルオーバーしない",
+            (
+                "デフォルトでは、Pacemaker はクライアント側のネットワークを監視しません。"
+                "`ocf:pacemaker:ping` リソースのクローンと、"
+                "そのノード属性を参照する配置制約のルールを追加してください。"
+            ),
         ),
         ("primitive vip IPaddr2 params ip=192.168.0.100", NO_FENCING),
         "vip",
         "have the same score",
-        "Pacemaker Explained, moving resources due to connectivity changes",
-        ('session.settle(); session.fault("unreachable", node="node1", host="192.168.0.1"); session.settle()',),
+        "Pacemaker Explained, `ocf:pacemaker:ping`",
+        ('session.fault("unreachable", node="node1", host="192.168.0.1")', SETTLE),
     ),
     FaqEntry(
         (
-            "An agent is missing on one node. What does the cluster make of it?",
-            "What cannot even be looked for there counts as failed on that node, and is told with the missing file.",
+            'A resource fails with "not installed" on one node',
+            (
+                "The resource agent, or software that it requires, is missing on that node. Install it, and then clean "
+                "up the resource."
+            ),
         ),
         (
-            "片方のノードにエージェントがないと、どうなりますか",
-            "そのノードでは調べることもできないため、故障として扱われます。足りないファイルが示されます。",
+            "特定のノードで「not installed」エラーが発生する",
+            (
+                "そのノードに、リソースエージェントまたは必要なソフトウェアがインストールされていません。"
+                "インストールしてから、リソースをクリーンアップしてください。"
+            ),
         ),
         ("primitive app apache", NO_FENCING),
         "app",
         "not installed",
-        "Pacemaker Explained, OCF return codes: 5 is a hard error",
-        (
-            'session.settle(); session.run("node2", "rm /usr/lib/ocf/resource.d/heartbeat/apache")',
-            'session.run("node1", "crm node standby node1"); session.settle()',
-        ),
+        "Pacemaker Explained, `OCF_ERR_INSTALLED`",
+        ('session.run("node2", "rm /usr/lib/ocf/resource.d/heartbeat/apache")', 'session.standby("node1")'),
     ),
     FaqEntry(
         (
-            "I ordered them. Why do they run on different nodes?",
-            "An order says what starts first. That they run together is said by a colocation.",
+            "Ordered resources run on different nodes",
+            (
+                "An ordering constraint controls only the start and stop sequence. To keep the resources on the same "
+                "node, add a colocation constraint or put them in a group."
+            ),
         ),
         (
-            "順序を決めたのに、なぜ別々のノードで動くのですか",
-            "order は起動の順番だけを決めます。同じノードで動かすには colocation が要ります。",
+            "順序制約を設定したリソースが別々のノードで稼働する",
+            (
+                "順序制約で決まるのは、起動と停止の順序だけです。同じノードで稼働させるには、同居制約を追加するか、"
+                "リソースをグループにまとめてください。"
+            ),
         ),
         ("primitive db Dummy", "primitive app Dummy", "order o db app", NO_FENCING),
         "app",
         "have the same score",
-        "Pacemaker Explained, ordering and colocation constraints",
-        (SETTLE,),
+        "Pacemaker Explained, *Resource Constraints*",
     ),
     FaqEntry(
         (
-            "One node comes back. Why do all clones restart?",
+            "All instances of a clone restart when one node rejoins",
             (
-                "Without interleave, an instance waits for every instance of what it is ordered after, not only "
-                "for its neighbour."
+                "By default, each instance of an ordered clone depends on every instance of the preceding clone. Set "
+                "`interleave=true` so that it depends only on the instance on the same node."
             ),
         ),
         (
-            "1 ノードが戻っただけで、なぜ全部のクローンが再起動するのですか",
-            "interleave がないと、隣のインスタンスだけでなく、順序が前のクローンの全インスタンスを待ちます。",
+            "1 台のノードが復帰すると、クローンの全インスタンスが再起動する",
+            (
+                "クローン間に順序制約がある場合、デフォルトでは各インスタンスが、"
+                "先に起動するクローンの全インスタンスに依存します。同じノードのインスタンスにだけ依存させるには、"
+                "`interleave=true` を設定してください。"
+            ),
         ),
         ("primitive a Dummy", "primitive b Dummy", "clone ca a", "clone cb b", "order o ca cb", NO_FENCING),
         "b",
         "starts only after a",
-        "Pacemaker Explained, clone option interleave",
-        (typed("crm node standby node2"), typed("crm node online node2")),
+        "Pacemaker Explained, `interleave`",
+        ('session.standby("node2")', 'session.online("node2")'),
     ),
     FaqEntry(
         (
-            "I changed one resource. Why did another restart?",
-            "What is ordered after a resource is stopped before it and started after it.",
+            "Changing one resource restarts another",
+            (
+                "Changing a parameter usually restarts the resource, together with every resource that is ordered "
+                "after it. Preview the change with `crm_simulate` or in the Board's **Configuration** tab before you "
+                "apply it."
+            ),
         ),
         (
-            "あるリソースを変えただけで、なぜ別のリソースが再起動したのですか",
-            "順序が後のリソースは、前のリソースより先に止まり、あとで起動します。",
+            "あるリソースの設定を変更すると、別のリソースも再起動する",
+            (
+                "パラメータを変更すると、通常はそのリソースと、"
+                "順序制約でその後に起動するすべてのリソースが再起動します。変更を適用する前に、"
+                "`crm_simulate` またはボードの「設定」タブで影響を確認してください。"
+            ),
         ),
         ("primitive db Dummy params state=/tmp/a", "primitive app Dummy", "order o db app", NO_FENCING),
         "app",
         "starts only after db",
-        "Pacemaker Explained, ordering constraints",
-        (typed("crm resource param db set state /tmp/b"),),
+        "Pacemaker Explained, *Resource Constraints*",
+        ('session.run("node1", "crm resource param db set state /tmp/b")', SETTLE),
     ),
     FaqEntry(
         (
-            "Why does it not start? Nothing is wrong with it.",
-            "What it waits for is disabled. Followed through the orders, there is one cause.",
+            "A resource without failures does not start",
+            (
+                "The resource is ordered after another resource that is disabled. Follow the ordering constraints to "
+                "the first stopped resource, and start it."
+            ),
         ),
         (
-            "問題がないのに、なぜ起動しないのですか",
-            "順序が前のリソースが停止に指定されています。順序をたどると、原因は 1 つです。",
+            "故障していないリソースが起動しない",
+            (
+                "順序制約で先に起動するはずのリソースが無効になっています。"
+                "順序制約をたどって最初の停止中のリソースを特定し、起動してください。"
+            ),
         ),
         (
             "primitive db Dummy meta target-role=Stopped",
@@ -448,110 +533,133 @@ QUESTIONS = (
         ),
         "web",
         "target-role=Stopped",
-        "Pacemaker Explained, target-role; crm_simulate tells of an unrunnable start",
-        (SETTLE,),
+        "Pacemaker Explained, `target-role`",
     ),
     FaqEntry(
         (
-            "Only one node is left. Why does one of them not run?",
-            "They were told to keep apart, and there is no second node to keep apart on.",
+            "One resource stops when only one node is left",
+            (
+                "A colocation constraint with a score of `-INFINITY` prevents two resources from sharing a node. Use a "
+                "finite negative score to let them share a node when necessary."
+            ),
         ),
         (
-            "残り 1 ノードで、なぜ片方だけ動かないのですか",
-            "別々のノードに置くよう指定されていて、2 つ目のノードがありません。",
+            "ノードが 1 台になると、一方のリソースが停止する",
+            (
+                "スコアが `-INFINITY` の同居制約があると、2 つのリソースは同じノードで稼働できません。"
+                "必要な場合に同居を許可するには、有限の負のスコアを指定してください。"
+            ),
         ),
         ("primitive app1 Dummy", "primitive app2 Dummy", "colocation apart -inf: app2 app1", NO_FENCING),
         "app2",
         "must not run on the same node as app1",
-        "Pacemaker Explained, colocation constraints with a score of -INFINITY",
-        (typed("crm node standby node2"),),
+        "Pacemaker Explained, *Resource Constraints*",
+        ('session.standby("node2")',),
     ),
     FaqEntry(
         (
-            "Why does the cluster not react at all?",
-            "It is in maintenance: resources stay as they are, whatever happens.",
+            "The cluster does not react to failures",
+            (
+                "In maintenance mode, Pacemaker does not monitor, start, or stop resources. Set "
+                "`maintenance-mode=false` when you finish the maintenance."
+            ),
         ),
         (
-            "なぜクラスタがまったく反応しないのですか",
-            "メンテナンス中です。何が起きても、リソースはそのままにされます。",
+            "故障が発生してもクラスタが反応しない",
+            (
+                "メンテナンスモードの間、Pacemaker はリソースの監視、起動、停止を行いません。メンテナンスが終わったら、"
+                "`maintenance-mode=false` を設定してください。"
+            ),
         ),
         ("primitive app Dummy op monitor interval=10", "property stonith-enabled=false maintenance-mode=false"),
         "app",
         "maintenance-mode=true",
-        "Pacemaker Explained, cluster option maintenance-mode",
-        (typed("crm configure property maintenance-mode=true"),),
+        "Pacemaker Explained, `maintenance-mode`",
+        ('session.run("node1", "crm configure property maintenance-mode=true")', SETTLE),
     ),
     FaqEntry(
         (
-            "The cluster is empty and healthy. Why does it start nothing?",
-            "With symmetric-cluster=false a resource runs only where a constraint allows it.",
+            "No resources start although all nodes are online",
+            (
+                "With `symmetric-cluster=false`, a resource can run only on nodes that a location constraint allows. "
+                "Add a location constraint for each eligible node."
+            ),
         ),
         (
-            "クラスタは正常なのに、なぜ起動しないのですか",
-            "symmetric-cluster=false では、制約で許したノードでしか動きません。",
+            "すべてのノードがオンラインなのにリソースが起動しない",
+            (
+                "`symmetric-cluster=false` の場合、リソースは配置制約で許可されたノードでしか稼働できません。"
+                "稼働を許可するノードごとに、配置制約を追加してください。"
+            ),
         ),
         ("primitive app Dummy", "property stonith-enabled=false symmetric-cluster=false"),
         "app",
         "symmetric-cluster=false",
-        "Pacemaker Explained, asymmetrical opt-in clusters",
-        (SETTLE,),
+        "Pacemaker Explained, `symmetric-cluster`",
     ),
     FaqEntry(
         (
-            "There is a free node. Why does it not start there?",
-            "Nodes have only so much of what resources are said to use.",
+            "A resource does not start on an idle node",
+            (
+                "The resource requires more capacity than the node has available. Check the `utilization` attributes "
+                "of both the resource and the node."
+            ),
         ),
         (
-            "空いているノードがあるのに、なぜ起動しないのですか",
-            "リソースが使うと指定された量が、ノードの残り容量を超えています。",
+            "空いているノードでリソースが起動しない",
+            (
+                "リソースが必要とする容量が、ノードの空き容量を超えています。"
+                "リソースとノードの `utilization` 属性を確認してください。"
+            ),
         ),
-        (
-            "primitive app Dummy utilization cpu=4",
-            "property stonith-enabled=false placement-strategy=utilization",
-        ),
+        ("primitive app Dummy utilization cpu=4", "property stonith-enabled=false placement-strategy=utilization"),
         "app",
         "enough cpu capacity",
-        "Pacemaker Explained, utilization and placement strategy",
-        (SETTLE,),
+        "Pacemaker Explained, `placement-strategy`",
     ),
 )
 
-TITLES = {
-    "en": (
-        "Questions",
-        (
-            "What people ask most about a cluster. Each can be reproduced in at most five lines, in a notebook "
-            "or in Python; "
-            "the answer stands below, its first line is the cause."
-        ),
-        "How it is known",
-        "how-to/troubleshoot",
-    ),
-    "ja": (
-        "よくある質問",
-        (
-            "クラスタについてよく聞かれることです。どれも 5 行以内で、ノートブックでも Python でも再現できます。"
-            "下に答えを示します。最初の行が原因です。"
-        ),
-        "出典",
-        "how-to/troubleshoot-ja",
-    ),
+PAGES = {"en": ROOT / "docs/how-to/troubleshoot.md", "ja": ROOT / "docs/how-to/troubleshoot-ja.md"}
+INTRODUCTIONS = {
+    "en": "# Troubleshoot a cluster\n\n"
+    "This guide lists common Pacemaker problems with their causes and fixes. [日本語](troubleshoot-ja.md)\n\n"
+    "To diagnose your own cluster, save its configuration and status with `cibadmin -Q > cib.xml`, and then run "
+    "`hasim why cib.xml`. For details, see "
+    "[Explain the state of a resource](check-a-configuration.md#explain-the-state-of-a-resource).\n\n"
+    "Each problem includes an example that reproduces it in hasim. Before you run an example, import `Session`:",
+    "ja": "# クラスタのトラブルシューティング\n\n"
+    "このガイドでは、Pacemaker でよく発生する問題の原因と対処方法を説明します。[English](troubleshoot.md)\n\n"
+    "既存のクラスタを診断するには、`cibadmin -Q > cib.xml` で設定と状態を保存し、"
+    "`hasim why cib.xml --lang ja` を実行してください。検出された問題が一覧表示されます。"
+    "ファイル名に続けてリソース名またはノード名を指定すると、詳しい原因と対処方法を確認できます。\n\n"
+    "各項目には、hasim で問題を再現する例があります。例を実行する前に、`Session` をインポートしてください。",
 }
+LABELS = {"en": ("Example", "Reference: "), "ja": ("再現例", "参考資料：")}
+TESTED = "<!-- tested by: tests/test_faq.py -->"
 
 
 def render_page(lang: str) -> str:
-    """Return the whole page in a language."""
-    title, intro, known, _ = TITLES[lang]
-    parts = [f"<!-- made by python -m docs.generators.questions -->\n# {title}\n\n{intro}\n"]
+    """Return the whole page in one language."""
+    example, reference = LABELS[lang]
+    parts = [
+        "<!-- Generated by python -m docs.generators.questions -->",
+        INTRODUCTIONS[lang],
+        "```python\nfrom hasim import Session\n```",
+    ]
     for entry in QUESTIONS:
-        question, behind = getattr(entry, lang)
-        code, answer = entry.code(lang), entry.answer(lang).rstrip()
-        parts.append(
-            f"## {question}\n\n{behind}\n\n```python\n{code}\n```\n\n```\n{answer}\n```\n\n{known}: {entry.source}.\n"
-        )
-    return "\n".join(parts)
+        symptom, advice = getattr(entry, lang)
+        parts += [
+            f"## {symptom}",
+            advice,
+            f"<details>\n<summary>{example}</summary>",
+            f"{TESTED}\n```python\n{entry.code(lang)}\n```",
+            f"{TESTED}\n```text\n{entry.answer(lang).rstrip()}\n```",
+            reference + entry.source,
+            "</details>",
+        ]
+    return "\n\n".join(parts) + "\n"
 
 
 if __name__ == "__main__":
-    for language in TITLES:
-        (ROOT / "docs" / f"{TITLES[language][3]}.md").write_text(render_page(language), encoding="utf-8")
+    for language, page in PAGES.items():
+        page.write_text(render_page(language), encoding="utf-8")

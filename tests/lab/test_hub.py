@@ -169,7 +169,7 @@ def test_the_chart_mounts_the_file_that_is_tested_here() -> None:
 @pytest.mark.parametrize("name", ["values.yaml", "tljh.yaml"])
 def test_the_limits_hold_what_was_measured(name: str) -> None:
     memory = read(name)["singleuser"]["memory"] if name == "values.yaml" else read(name)["limits"]
-    kernel, one = measured("the kernel at the end: PSS"), measured("most that was ever resident")
+    kernel, one = measured("Memory for each additional lesson"), measured("Peak memory")
     limit = size(memory.get("limit") or memory["memory"])
     assert one + 4 * kernel <= limit < one + 6 * kernel
     assert one <= size(memory.get("guarantee", "384M")) < 1.5 * one

@@ -11,7 +11,7 @@ import pytest
 from hasim import Session
 
 GUIDE = Path(__file__).parents[3] / "docs" / "how-to/extend.md"
-PYTHON, TYPED = re.findall(r"```(?:python)?\n(.*?)```", GUIDE.read_text(encoding="utf-8"), re.DOTALL)
+PYTHON, TYPED = re.findall(r"(?ms)^```(?:python|bash)\n(.*?)^```", GUIDE.read_text(encoding="utf-8"))[:2]
 NAME = "ocf:lesson:Counter"
 
 
