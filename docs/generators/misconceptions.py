@@ -67,7 +67,7 @@ def render_table(name: str, lang: str) -> str:
     """Return the Markdown table of "lessons", "plans" or "misconceptions"."""
     rows = {"lessons": _list_lessons, "plans": _list_plans, "misconceptions": _list_misconceptions}[name](lang)
     header = HEADERS[name][lang]
-    lines = [header, re.sub(r"[^|]+", "---", header), *(" | ".join(map(str, row)) for row in rows)]
+    lines = [header, " | ".join("---" for _ in header.split("|")), *(" | ".join(map(str, row)) for row in rows)]
     return "".join(f"| {line} |\n" for line in lines)
 
 

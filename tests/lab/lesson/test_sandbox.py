@@ -41,7 +41,7 @@ def test_invalid_form_keeps_the_session_and_the_entries() -> None:
 
 def test_documented_environments_are_valid() -> None:
     calls = re.findall(
-        r"(?m)^open_sandbox\((.+)\)$", (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")
+        r"(?ms)^open_sandbox\((.+?)\)$", (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")
     )
     assert len(calls) > 10
     for arguments in (eval(f"dict({call})") for call in calls):
