@@ -8,13 +8,9 @@ class CibError(Exception):
 
 
 class Unsupported(CibError):
-    """The input uses a feature that hasim does not simulate (exit status 3).
+    """The input uses a feature that hasim does not simulate.
 
-    Raised by an explicit check before anything is decided, so that an unmodelled feature never leads to a
-    silently wrong answer.
-
-    >>> str(Unsupported("bundles", "bundle", "httpd-bundle"))
-    'not simulated by hasim: bundles (<bundle id="httpd-bundle">)'
+    hasim raises this error instead of returning a result that could be wrong. Commands exit with status 3.
     """
 
     def __init__(self, feature: str, element: str = "", id: str = "") -> None:

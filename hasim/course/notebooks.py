@@ -75,10 +75,9 @@ def language() -> str:
     Returns
     -------
     str
-        The first supported language among: the name of the notebook's folder (such as ``ja`` or ``ja-pcs``), the
-    name
-        of the working directory, the ``HASIM_LANG`` environment variable, and the system locale. Defaults to
-    ``"en"``.
+        The first supported language found in the name of the notebook's folder (such as ``ja`` or ``ja-pcs``),
+        the name of the working directory, the ``HASIM_LANG`` environment variable, or the system locale. Defaults
+        to ``"en"``.
 
     Examples
     --------

@@ -424,7 +424,7 @@ class Session(VerbMixin):
 
     @property
     def dialect(self) -> str:
-        """The Pacemaker version whose syntax and output the tools use: "1.1", "2.1" or "3.0"."""
+        """The Pacemaker version ("1.1", "2.1", or "3.0") whose syntax and output the tools use."""
         return str(self.world.dialect)
 
     @property

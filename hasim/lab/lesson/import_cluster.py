@@ -42,8 +42,7 @@ def import_cluster(source: str | Path | None = None, *, lang: str | None = None)
     ----------
     source : str or pathlib.Path, optional
         A file name, or the configuration itself: CIB XML, crmsh text or pcs commands. A string is read as a file
-    name
-        unless it contains a newline or ``<``. By default the form starts empty.
+        name unless it contains a newline or ``<``. By default, the form starts empty.
     lang : str, optional
         The interface language. Defaults to the notebook's language.
 
@@ -51,8 +50,7 @@ def import_cluster(source: str | Path | None = None, *, lang: str | None = None)
     -------
     ClusterImportPanel
         A displayable panel. Its `board` is None until a configuration has been imported. Import errors are shown
-    in
-        the form.
+        in the form.
 
     Raises
     ------

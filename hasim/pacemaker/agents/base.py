@@ -22,10 +22,22 @@ DEFAULT_TIMEOUT = 20
 
 @dataclass(frozen=True, slots=True)
 class ActionResult:
-    """The result of an action: exit status ``rc`` and exit ``reason``, available in ``after`` ms.
+    """The result of a finished action.
 
-    ``stdout`` and ``stderr`` are the output of a script. ``is_volatile`` is true if a monitor's next run may differ
-    even though its machine stays the same.
+    Attributes
+    ----------
+    rc : int
+        The OCF exit status.
+    reason : str
+        The exit reason.
+    after : int
+        The delay before the result is available, in milliseconds.
+    status : int
+        The execution status that the executor reports.
+    stdout, stderr : str
+        The output of a script agent.
+    is_volatile : bool
+        Whether the next monitor can return a different result even if its machine does not change.
     """
 
     rc: int
@@ -39,9 +51,18 @@ class ActionResult:
 
 @dataclass(frozen=True, slots=True)
 class ActionPending:
-    """An unfinished action, to be called again with ``phase`` and the immutable ``progress`` in ``after`` ms.
+    """The return value of an action that has not finished.
 
-    ``note`` replaces the exit reason if the action times out.
+    Attributes
+    ----------
+    phase : str
+        Passed to the next call as `AgentCall.phase`.
+    after : int
+        The delay before the next call, in milliseconds.
+    progress : object
+        An immutable value that is passed to the next call as `AgentCall.progress`.
+    note : str
+        The exit reason to report if the action times out.
     """
 
     phase: str
@@ -55,7 +76,25 @@ ActionOutcome = ActionResult | ActionPending
 
 @dataclass(frozen=True, slots=True)
 class AgentCall:
-    """One invocation of a resource agent."""
+    """One invocation of a resource agent.
+
+    Attributes
+    ----------
+    stage : MutableCluster
+        The simulated cluster.
+    node : str
+        The node on which the agent runs.
+    request : OperationRequest
+        The requested operation and its parameters.
+    phase : str
+        The phase from the previous `ActionPending`, or an empty string on the first call.
+    begun : int
+        The simulated time at which the action began, in milliseconds.
+    by_hand : bool
+        Whether a user, rather than the cluster, ran the agent.
+    progress : object
+        The value from the previous `ActionPending`.
+    """
 
     stage: MutableCluster
     node: str
@@ -75,7 +114,7 @@ class AgentCall:
         return self.stage.machines[self.node]
 
     def set_machine(self, machine: Machine) -> None:
-        """Replace the machine by a changed one."""
+        """Replace the state of the machine that the agent runs on."""
         self.stage.machines[self.node] = machine
 
     @property
@@ -85,7 +124,7 @@ class AgentCall:
 
     @property
     def probe(self) -> bool:
-        """Whether the call is a probe: a monitor without interval that the cluster has ordered."""
+        """Whether the call is a probe, which is a one-time monitor that the cluster requested."""
         return self.request.operation == "monitor" and self.request.interval == 0 and not self.by_hand
 
     @property
@@ -95,17 +134,28 @@ class AgentCall:
 
 
 class ResourceAgent:
-    """Base class of resource agents. Each supported action is a method that takes an :class:`AgentCall`.
+    """The base class of resource agents. Implement each action as a method that takes an `AgentCall`.
 
-    ``wide`` is true if a monitor depends on other machines, ``in_executor`` if the resource exists only in the
-    executor. ``reloadable`` names the parameters that can change without a restart, and is None without a reload
-    action. ``fits_any_server`` is true if any server can meet the agent's requirements; in imported clusters,
-    other agents are replaced by a stub.
-
-    The remaining attributes are metadata for the tools: ``parameters``, the ``required`` ones, and the advised
-    ``timeouts`` in seconds (default :data:`DEFAULT_TIMEOUT`). ``has_metadata`` is false if the metadata is only
-    available where the agent's own package is installed. ``advised_actions`` lists the actions with their attributes
-    if they cannot be derived from ``timeouts``.
+    Attributes
+    ----------
+    parameters : tuple of str
+        The names of the agent's parameters.
+    required : tuple of str
+        The names of the required parameters.
+    reloadable : frozenset of str or None
+        The parameters that can change without a restart, or None if the agent has no reload action.
+    timeouts : mapping of str to int
+        The recommended timeout of each action, in seconds. Other actions use ``DEFAULT_TIMEOUT``.
+    advised_actions : tuple
+        The recommended operations and their attributes, if they cannot be derived from `timeouts`.
+    has_metadata : bool
+        False if the metadata is available only where the agent's package is installed.
+    wide : bool
+        Whether the result of a monitor depends on other machines.
+    in_executor : bool
+        Whether the resource exists only within the executor.
+    fits_any_server : bool
+        Whether any server meets the agent's requirements. If not, imported clusters use a stub instead.
     """
 
     wide: ClassVar[bool] = False
@@ -135,7 +185,7 @@ class ResourceAgent:
         return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
 
     def execute(self, call: AgentCall) -> ActionOutcome:
-        """Run the requested action; UNIMPLEMENTED if the agent does not have it."""
+        """Run the requested action. The exit status is ``UNIMPLEMENTED`` if the agent lacks that action."""
         method: Callable[[AgentCall], ActionOutcome] | None = getattr(
             self, call.request.operation.replace("-", "_"), None
         )

@@ -1,19 +1,7 @@
-"""The scheduler: ``schedule(cib, now) -> Decision`` decides where resources run and which actions lead there.
+"""The scheduler, which decides where resources run and which actions are needed.
 
-`decide` runs all phases in order. They change one set of objects in place, the working set (`cluster`, `node`,
-`resource`, `constraints`, `scores`; `model` exports them all):
-
-========= ==========================================================================================
-unpack    reads the CIB into the working set: options, nodes, resources, constraints
-history   reads recorded operations: where resources are active, what failed, which nodes must be fenced
-placement assigns each primitive to a node, by scores with their causes
-actions   plans the actions that lead from the current state to the assigned one
-ordering  turns orderings into edges between actions, and adapts the actions along these edges
-graph     builds the transition from the actions and edges; `transition` has its types
-summary   makes the rows of the transition summary; `summary_text` formats them
-========= ==========================================================================================
-
-docs/explanation/scheduler.md lists the functions of Pacemaker that each module corresponds to.
+`schedule` unpacks a CIB into a working set, assigns resources to nodes, creates and orders the actions, and builds
+the transition graph. ``docs/explanation/scheduler.md`` describes these phases and the module that implements each.
 """
 
 from hasim.pacemaker.scheduler.decide import Decision, schedule

@@ -41,11 +41,20 @@ _DEEP = 20_000
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """The result of the scheduler for one CIB.
+    """The result of running the scheduler on one CIB.
 
-    `cluster` is the working set after the decision (roles and nodes that resources are to have), `scores` the lines
-    of ``crm_simulate -s`` in order, `actions` all actions with their edges (also those that are not needed or cannot
-    be carried out, with their reasons), `graph` the transition to carry out.
+    Attributes
+    ----------
+    cluster : WorkingSet
+        The nodes and resources, including the node and role assigned to each resource.
+    scores : tuple of ScoreRecord
+        The scores, in the order in which ``crm_simulate -s`` prints them.
+    actions : tuple of Action
+        All actions with their reasons, including those that are optional or cannot run.
+    graph : Transition
+        The transition to execute.
+    summary : TransitionSummary
+        The transition summary.
     """
 
     cluster: WorkingSet
@@ -56,7 +65,7 @@ class Decision:
 
     @property
     def recheck_by(self) -> int | None:
-        """The next time (epoch seconds) at which the decision may change although the CIB does not; None for never."""
+        """The next Unix time at which the decision can change without a change to the CIB, or None."""
         return self.cluster.recheck_by
 
 
@@ -69,11 +78,29 @@ def schedule(
     zone: tzinfo = UTC,
     sanitized: bool = False,
 ) -> Decision:
-    """Decide what the cluster in `cib` has to do at `now` (epoch seconds).
+    """Compute the placement of all resources and the transition that achieves it.
 
-    With `explain`, scores keep their causes. `policy` says how the CIB is read where releases differ. `zone` is the
-    time zone of dates in rules that have no offset. With `sanitized`, changes of private parameters are ignored (as in
-    ``crm_simulate``). The function is pure: the same arguments always give an equal decision.
+    The function is pure, so the same arguments always produce an equal decision.
+
+    Parameters
+    ----------
+    cib : Cib
+        The configuration and status.
+    now : int
+        The current time, in seconds since the Unix epoch.
+    explain : bool, default False
+        Whether to record the causes of each score.
+    policy : VersionPolicy, optional
+        How to interpret the CIB where Pacemaker releases differ. Defaults to the behavior of Pacemaker 3.0.
+    zone : datetime.tzinfo, default UTC
+        The time zone of rule dates that have no offset.
+    sanitized : bool, default False
+        Whether to ignore changes to private parameters, as ``crm_simulate`` does.
+
+    Returns
+    -------
+    Decision
+        The scores, actions, and transition graph.
     """
     cluster = unpack_cluster(cib, now, explain=explain, policy=policy, zone=zone)
     return decide(cluster, sanitized=sanitized)

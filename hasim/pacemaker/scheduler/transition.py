@@ -19,23 +19,22 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class PrimitiveReference:
-    """The resource that an operation is run for, as its agent and the executor know it."""
+    """The id and agent of the resource that an operation applies to."""
 
     id: str
     agent_class: str
     type: str
     provider: str = ""
     long_id: str = ""
-    """The instance (``ping:0``) where `id` is the name in the history (``ping``); else empty."""
+    """The instance id (``ping:0``) if it differs from the id in the history (``ping``), or an empty string."""
 
 
 @dataclass(frozen=True, slots=True)
 class GraphAction:
-    """One action of a transition.
+    """An action in a transition.
 
-    `kind` is the tag in the graph: ``rsc_op`` for the executor, ``pseudo_event`` for a milestone and
-    ``crm_event`` for the cluster itself (``stonith``, ``do_shutdown``, ``clear_failcount``, ``lrm_delete``).
-    Texts are empty where they do not apply.
+    `kind` is ``rsc_op`` for a resource operation, ``pseudo_event`` for a pseudo-action, or ``crm_event`` for a cluster
+    action such as fencing or shutdown. String attributes that do not apply are empty.
     """
 
     id: int
@@ -48,26 +47,26 @@ class GraphAction:
     router_node: str = ""
     mode: str = ""
     shutdown_lock: str = ""
-    """Epoch seconds at which the resource was locked to its node that shuts down."""
+    """The Unix time at which a shutdown locked the resource to its node."""
     primitive: PrimitiveReference | None = None
     attributes: Mapping[str, str] = field(default_factory=dict)
-    """Parameters of the agent and ``CRM_meta_...``, sorted by name as in the graph."""
+    """The agent parameters and ``CRM_meta_*`` attributes, sorted by name."""
     downed: tuple[str, ...] = ()
     """Ids of the nodes that are down once this action has succeeded."""
     maintenance: tuple[tuple[str, bool], ...] = ()
     """(node id, in maintenance) pairs, for ``maintenance_nodes`` only."""
     reason: Reason | None = None
-    """Why the action was decided; None if it explains itself."""
+    """The reason for the action, or None if it needs no explanation."""
 
     @property
     def interval_ms(self) -> int:
-        """The interval of a recurring operation in milliseconds, 0 for a one-off."""
+        """The interval of a recurring operation in milliseconds, or 0 for a one-time operation."""
         text = self.attributes.get("CRM_meta_interval", "0")
         return int(text) if text.isdecimal() else 0
 
     @property
     def timeout_ms(self) -> int:
-        """How long the action may take, in milliseconds; 0 where nothing is said."""
+        """The timeout in milliseconds, or 0 if there is none."""
         text = self.attributes.get("CRM_meta_timeout", "0")
         return int(text) if text.isdecimal() else 0
 
@@ -80,31 +79,31 @@ class GraphAction:
 
 @dataclass(frozen=True, slots=True)
 class Synapse:
-    """Actions that may start together once every input is confirmed."""
+    """A set of actions that can start when all of its inputs have completed."""
 
     id: int
     actions: tuple[GraphAction, ...]
     inputs: tuple[int, ...] = ()
-    """Ids of the actions that must be confirmed first, ascending."""
+    """Ids of the actions that must complete first, in ascending order."""
     priority: int = 0
 
 
 @dataclass(frozen=True)
 class Transition:
-    """A whole graph. `attributes` are those of its root (``cluster-delay``, ``batch-limit``, ...)."""
+    """A transition graph. `attributes` holds its options, such as ``cluster-delay`` and ``batch-limit``."""
 
     attributes: Mapping[str, str] = field(default_factory=dict)
     synapses: tuple[Synapse, ...] = ()
     absent: tuple[GraphAction, ...] = ()
-    """Actions that some synapses wait for although the transition does not contain them: such synapses never start."""
+    """Required actions that are missing from the transition. Synapses that depend on them never start."""
 
     @cached_property
     def actions(self) -> Mapping[int, GraphAction]:
-        """Every action by its id, in the order of the synapses."""
+        """All actions by id, in the order of the synapses."""
         return {action.id: action for synapse in self.synapses for action in synapse.actions}
 
     def carried_out(self) -> list[GraphAction]:
-        """The actions that will be started if all succeed: not those that wait for one another or for an absent one."""
+        """The actions that run if none fails, which excludes those with circular or missing dependencies."""
         waiting, done = list(self.synapses), set[int]()
         started: list[GraphAction] = []
         while ready := [synapse for synapse in waiting if done.issuperset(synapse.inputs)]:

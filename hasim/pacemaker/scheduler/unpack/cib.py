@@ -41,11 +41,30 @@ def unpack_cluster(
     policy: VersionPolicy = PACEMAKER_3_0,
     zone: tzinfo = UTC,
 ) -> WorkingSet:
-    """The nodes, resources, roles and failures that `cib` describes at `now` (epoch seconds), before any decision.
+    """Read the nodes, resources, roles, and failures from a CIB without scheduling anything.
 
-    With `explain`, scores keep their causes. `policy` says how the CIB is read where releases differ. `zone` is the
-    time zone of dates in rules that have no offset. Raises CibError if the CIB asks for far too many instances of a
-    resource.
+    Parameters
+    ----------
+    cib : Cib
+        The configuration and status.
+    now : int
+        The current time, in seconds since the Unix epoch.
+    explain : bool, default False
+        Whether to record the causes of each score.
+    policy : VersionPolicy, optional
+        How to interpret the CIB where Pacemaker releases differ. Defaults to the behavior of Pacemaker 3.0.
+    zone : datetime.tzinfo, default UTC
+        The time zone of rule dates that have no offset.
+
+    Returns
+    -------
+    WorkingSet
+        The current state of the cluster.
+
+    Raises
+    ------
+    CibError
+        If the CIB defines too many instances of a resource.
     """
     rules = RuleContext(now, ElementIdIndex(cib.root), zone=zone, needs_node=policy.rules_need_node)
     cluster = WorkingSet(cib, now, read_options(cib, rules), rules, policy, explain)
