@@ -81,4 +81,4 @@ def test_full_width_formula_is_escaped(name: str) -> None:
 
 
 def test_japanese_output() -> None:
-    assert rows(lang="ja")[0][0] == "受講者"
+    assert rows(lang="ja")[0][0] == "学習者"

@@ -156,7 +156,7 @@ def test_crm_keeps_its_shadow_options_and_status(session: Session, terminal: Ter
 def test_conflicting_staged_change_is_reported(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure\nprimitive db Dummy")
     session.run("node2", "crm configure primitive db ocf:pacemaker:Stateful")
-    assert "dropped an uncommitted change: primitive db Dummy" in enter(terminal, "show db")
+    assert "discarded an uncommitted change: primitive db Dummy" in enter(terminal, "show db")
 
 
 def test_invalid_edit_keeps_the_text(session: Session, terminal: Terminal) -> None:
