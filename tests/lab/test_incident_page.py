@@ -15,7 +15,7 @@ from tests.support.pe_inputs import export_pe_inputs
 
 
 def test_incident_without_transitions_raises() -> None:
-    with pytest.raises(ValueError, match="no decisions"):
+    with pytest.raises(ValueError, match="at least one transition"):
         render_incident_page(RecordedIncident(()), "en")
 
 

@@ -89,11 +89,11 @@ def test_problems_are_labeled(lang: str, labels: list[str]) -> None:
 
 def test_alt_text() -> None:
     assert plot_placement(BROKEN).get_label() == (
-        "node1 is online and the DC; node2 is standby; vip runs on node2; vip is banned from node1 by"
-        " cli-ban-web-on-node1; httpd runs nowhere; httpd failed 3 times on node1; httpd may not start on node2 again"
-        " (fail count INFINITY); httpd is banned from node1 by cli-ban-web-on-node1; ping runs on node1; ping"
-        " died on node2, which the cluster has not noticed yet; node2 cannot reach the gateway; the link between node1"
-        " and node2 is cut; there is no quorum on node2."
+        "node1 is online (DC); node2 is in standby mode; vip runs on node2; vip is banned from node1 by"
+        " cli-ban-web-on-node1; httpd is not running; httpd failed 3 times on node1; httpd can no longer start on node2"
+        " (fail count INFINITY); httpd is banned from node1 by cli-ban-web-on-node1; ping runs on node1; ping is down"
+        " on node2, but the cluster has not detected it yet; node2 cannot reach the gateway; the link between node1"
+        " and node2 is down; there is no quorum on node2."
     )
 
 
