@@ -321,7 +321,7 @@ def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> Non
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert [step.input.to_json() for step in again.session.history] == [{"wait": 1}]
-    assert "up to its input 1" in bar(again)
+    assert "up to step 1" in bar(again)
     assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
 
 

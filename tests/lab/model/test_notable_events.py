@@ -56,7 +56,7 @@ def test_the_log_says_what_a_jump_found(board: Board) -> None:
     ]
     board.controller.seek(0)
     board.controller.seek_notable(True, "move")
-    assert "resource move: httpd: node1 → nowhere" in board.controller.outcome.printed
+    assert "resource move: httpd: node1 → stopped" in board.controller.outcome.printed
     board.controller.seek_notable(True, "quorum")
     assert board.controller.outcome.lines == ["There are no more notable events in that direction."]
 

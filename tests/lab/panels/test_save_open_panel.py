@@ -75,7 +75,7 @@ def test_a_report_has_the_predictions(board: Board) -> None:
     name, page = content(panel._report.value)
     assert name == "tutorial.html"
     assert f'<html lang="{board.lang}">' in page
-    assert {"en": "1 of 1 right", "ja": "1 問中 1 問正解"}[board.lang] in page
+    assert {"en": "1 of 1 correct", "ja": "1 問中 1 問正解"}[board.lang] in page
 
 
 def test_a_file_is_opened_with_its_own_machines(board: Board) -> None:
