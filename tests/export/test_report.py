@@ -82,7 +82,7 @@ def test_report_contains_every_step(session: Session, lang: str) -> None:
     ]
     assert "Migration Summary" in page
     assert page.count('class="time"') == len(session.history) + len(session.records())
-    assert {"en": "1 of 2 right", "ja": "2 問中 1 問正解"}[lang] in page
+    assert {"en": "1 of 2 correct", "ja": "2 問中 1 問正解"}[lang] in page
     assert f'<html lang="{lang}">' in page
 
 
