@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from hasim.i18n import translate
 from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.network import Network
@@ -38,7 +39,7 @@ def _read_host(where: Mapping[str, Any]) -> str:
 
 def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _read_node(stage, where)
-    stage.record(FaultRecord(stage.time, node, f"{node} loses power", fault="power-off"))
+    stage.record(FaultRecord(stage.time, node, f"{node} lost power", fault="power-off"))
     power_off(stage, node)
     stage.wake_dormant()
 
@@ -46,7 +47,7 @@ def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """Fail a machine together with its BMC, so that it cannot be started until ``power-on`` repairs it."""
     node = _read_node(stage, where)
-    stage.record(FaultRecord(stage.time, node, f"{node} breaks down", fault="broken"))
+    stage.record(FaultRecord(stage.time, node, f"{node} had a hardware failure", fault="broken"))
     power_off(stage, node)
     stage.machines[node] = replace(stage.machines[node], broken=True)
     stage.wake_dormant()
@@ -54,7 +55,7 @@ def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 def _power_on(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _read_node(stage, where)
-    stage.record(FaultRecord(stage.time, node, f"{node} is switched on", fault="power-on"))
+    stage.record(FaultRecord(stage.time, node, f"{node} was powered on", fault="power-on"))
     if stage.machines[node].broken:
         stage.machines[node] = replace(stage.machines[node], broken=False)
     power_on(stage, node)
@@ -75,7 +76,11 @@ def _make_network_fault(
             stage.network = change(stage.network, stage, where)
         node = str(where.get("node", ""))
         details = ", ".join(f"link {value}" if key == "link" else str(value) for key, value in where.items())
-        stage.record(FaultRecord(stage.time, node, f"{fault}: {details}", fault=fault, where=details))
+        stage.record(
+            FaultRecord(
+                stage.time, node, translate(f"event.fault.{fault}", "en", where=details), fault=fault, where=details
+            )
+        )
         stage.emit(NetworkChanged(), node)
 
     return apply
@@ -95,13 +100,13 @@ def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
         if name == node:
             save(stage, name, directory)
     stage.storage = stage.storage.disconnect_disk(node, disk)
-    stage.record(FaultRecord(stage.time, node, f"{node} no longer reaches {disk}", fault="disk-lost", disk=disk))
+    stage.record(FaultRecord(stage.time, node, f"{node} lost access to {disk}", fault="disk-lost", disk=disk))
 
 
 def _restore_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node, disk = _read_disk(stage, where)
     stage.storage = stage.storage.reconnect_disk(node, disk)
-    stage.record(FaultRecord(stage.time, node, f"{node} reaches {disk} again", fault="disk-found", disk=disk))
+    stage.record(FaultRecord(stage.time, node, f"{node} regained access to {disk}", fault="disk-found", disk=disk))
 
 
 FAULTS: Mapping[str, Callable[..., None]] = {

@@ -94,8 +94,8 @@ def _get_response(stage: MutableCluster, last: ClientResponse | None) -> ClientR
 
 
 def _record_response(stage: MutableCluster, answer: ClientResponse) -> None:
-    who = " and ".join(answer.servers) or "nobody"
-    text = f"the client asks {answer.address} for the page: {answer.seen} ({who})"
+    who = " and ".join(answer.servers) or "none"
+    text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
     stage.record(ClientRecord(stage.time, "", text, answer.address, answer.seen, list(answer.servers)))
 
 

@@ -130,7 +130,7 @@ class Filesystem(ResourceAgent):
             others = [name for name in others if get_volume_key(call.stage, name, mount.device) == place]
         for name in others:
             if any(other.device == mount.device for other in list_mounts(call.stage.machines[name])):
-                text = f"{mount.device} is mounted on {name} and {call.node} at the same time: its data is destroyed"
+                text = f"{mount.device} was mounted on {name} and {call.node} at the same time, corrupting its data"
                 call.stage.record(
                     DoubleMountRecord(call.stage.time, call.node, text, device=mount.device, nodes=[name, call.node])
                 )

@@ -84,7 +84,7 @@ class VirtualDomain(ResourceAgent):
         ]
         for other in others:
             disk = next(iter(parse_disks(self._xml(call.machine, call.parameters))), name)
-            text = f"{disk} is mounted on {other} and {call.node} at the same time: its data is destroyed"
+            text = f"{disk} was mounted on {other} and {call.node} at the same time, corrupting its data"
             call.stage.record(
                 DoubleMountRecord(call.stage.time, call.node, text, device=disk, nodes=[other, call.node])
             )

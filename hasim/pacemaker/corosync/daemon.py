@@ -128,7 +128,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     update_stack(stage, event.node, corosync=None)
     if not orderly:
         stage.record(
-            KillRecord(stage.time, event.node, f"corosync on {event.node} died", process="corosync", died=True)
+            KillRecord(stage.time, event.node, f"corosync on {event.node} crashed", process="corosync", died=True)
         )
     if corosync.watchdog and not orderly:
         stage.schedule(SOFTDOG, events.WatchdogExpired(stage.machines[event.node].booted), event.node)

@@ -273,7 +273,7 @@ def _record_membership(
     if joined == (node,):
         return
     verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
-    text = f"{node} sees a new membership: {', '.join(group)} ({verb})"
+    text = f"new membership on {node}: {', '.join(group)} ({verb})"
     stage.record(MembershipRecord(stage.time, node, text, members=list(group), joined=list(joined), left=list(left)))
 
 

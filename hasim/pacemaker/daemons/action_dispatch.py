@@ -91,7 +91,7 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
         _record_pending(stage, node, request)
     if request.operation in TOLD:
-        message = f"{request.operation} of {request.resource} on {node} begins"
+        message = f"{request.operation} of {request.resource} on {node} began"
         stage.record(
             OperationStartRecord(stage.time, node, message, resource=request.resource, operation=request.operation)
         )

@@ -216,7 +216,7 @@ def _record(stage: MutableCluster, node: str, name: str, changes: Mapping[str, s
             record_fail_count(stage, node, host, name, "failure" if text is not None else cause)
     elif not name.startswith(LAST_FAILURE):
         for host, text in changes.items():
-            message = f"{name} of {host} is now {text}" if text is not None else f"{name} of {host} is deleted"
+            message = f"attribute {name} of {host} " + ("was deleted" if text is None else f"is now {text}")
             stage.record(AttributeRecord(stage.time, host, message, name=name, value=text))
 
 

@@ -45,9 +45,7 @@ def delete_history(stage: MutableCluster, event: ScheduledEvent[events.HistoryDe
         else:
             drop_recorded_history(stage, host, node, resource)
         stage.imported_status = stage.imported_status.without(node, resource)
-        stage.record(
-            CleanupRecord(stage.time, node, f"the history of {resource} on {node} is cleaned up", resource=resource)
-        )
+        stage.record(CleanupRecord(stage.time, node, f"{resource} was cleaned up on {node}", resource=resource))
         cib = get_cib(stage, host)
         section = put_property(cib.crm_config, "last-lrm-refresh", str(int(stage.now)))
         if section is not cib.crm_config:

@@ -121,7 +121,7 @@ def _take_over(stage: MutableCluster, dc: str) -> None:
         set_controller(stage, name, joined=False, dc="")
     set_state(stage, dc, "S_INTEGRATION")
     _drop_dc_work(stage, dc)
-    stage.record(DcElectionRecord(stage.time, dc, f"{dc} is elected DC", dc=dc))
+    stage.record(DcElectionRecord(stage.time, dc, f"{dc} was elected DC", dc=dc))
     stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinRoundEndDue(takeover=True), dc)
 
 
@@ -162,7 +162,7 @@ def join(stage: MutableCluster, event: ScheduledEvent[events.JoinRoundEndDue]) -
         set_controller(stage, name, joined=True, dc=dc, expects=get_controller(stage, name).expects | {dc})
         if name != dc:
             set_state(stage, name, "S_NOT_DC")
-            stage.record(JoinRecord(stage.time, name, f"{name} has joined the cluster of {dc}", dc=dc))
+            stage.record(JoinRecord(stage.time, name, f"{name} joined the cluster (DC: {dc})", dc=dc))
     add_nodes(stage, dc)
     bare = not cibstore.get_cib(stage, dc).status.children
     _announce_dc(stage, dc, event.data.takeover)
@@ -324,7 +324,7 @@ def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent[events.M
         quorate = get_corosync(stage, dc).quorate
         stage.record(
             QuorumRecord(
-                stage.time, dc, f"the partition of {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate
+                stage.time, dc, f"the partition with {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate
             )
         )
         cibstore.update_root(stage, dc, have_quorum="1" if quorate else "0")
@@ -364,7 +364,11 @@ def record_node_loss(
     if was_up:
         stage.record(
             NodeLossRecord(
-                stage.time, name, f"{dc} sees {name} {'leave' if orderly else 'gone'}", orderly=orderly, dc=dc
+                stage.time,
+                name,
+                f"{dc} confirmed that {name} left the cluster" if orderly else f"{dc} detected the loss of {name}",
+                orderly=orderly,
+                dc=dc,
             )
         )
     abort(stage, dc, "Node failure", delay=AFTER_LOSS if was_up else 10)
@@ -382,7 +386,7 @@ def _record_lost_counts(stage: MutableCluster, state: Element) -> None:
     names = [pair.get("name") or "" for pair in pairs.children] if pairs is not None else []
     counts = [name.removeprefix(FAIL_COUNT) for name in names if name.startswith(FAIL_COUNT)]
     for resource in dict.fromkeys(count.partition("#")[0] for count in counts):
-        text = f"fail count of {resource} on {host} is forgotten"
+        text = f"fail count of {resource} on {host} was discarded"
         stage.record(FailCountRecord(stage.time, host, text, resource=resource, value=0, cause="lost", forgotten=True))
 
 

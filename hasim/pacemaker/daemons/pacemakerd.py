@@ -345,7 +345,7 @@ def _panic(stage: MutableCluster, node: str, name: str) -> None:
     log(stage, node, f"Rebooting system because of {name}", "error")
     log(stage, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
     stage.record(
-        PanicRecord(stage.time, node, f"{node} resets itself because {name} died (PCMK_fail_fast)", process=name)
+        PanicRecord(stage.time, node, f"{node} reset itself because {name} crashed (PCMK_fail_fast)", process=name)
     )
     stage.schedule(0, events.FailFastResetDue(stage.machines[node].booted), node)
 
@@ -363,7 +363,7 @@ def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.Watc
     """Reset the machine by the watchdog that a dead Corosync has left open, unless the machine was off meanwhile."""
     machine = stage.machines[event.node]
     if machine.on and machine.booted == event.data.booted:
-        stage.record(WatchdogRecord(stage.time, event.node, f"the watchdog resets {event.node}"))
+        stage.record(WatchdogRecord(stage.time, event.node, f"the watchdog reset {event.node}"))
         power_reset(stage, event.node)
 
 

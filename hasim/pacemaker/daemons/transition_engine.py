@@ -15,6 +15,7 @@ from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import INFINITY
 from hasim.cib.value_parsing import parse_integer
+from hasim.i18n import translate
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.time_formats import get_timezone
@@ -197,7 +198,7 @@ def _record_bans(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
     controller = get_controller(stage, dc)
     for (resource, name), count in bans.items():
         if (resource, name) not in controller.banned:
-            text = f"{resource} may no longer run on {name}: its failures have reached the migration threshold"
+            text = f"{resource} reached its migration threshold on {name} and can no longer run there"
             stage.record(BanRecord(stage.time, name, text, resource=resource, fail_count=count))
     if controller.banned != bans.keys():
         set_controller(stage, dc, banned=frozenset(bans))
@@ -384,7 +385,7 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
             TransitionEndRecord(
                 stage.time,
                 dc,
-                f"transition {run.number} is {word.lower()}",
+                translate(f"event.transition-end.{word.lower()}", "en", number=run.number),
                 number=run.number,
                 end=word.lower(),
                 confirmed=run.confirmed,

@@ -211,7 +211,7 @@ def _handle_own_fencing(stage: MutableCluster, operation: FenceOperation) -> Non
     node = operation.target
     by = operation.delegate or "the cluster"
     log(stage, node, "handle_fence_notification", f"We were allegedly just fenced by {by} for the cluster!", "crit")
-    text = f"{node} hears that it was fenced, although it runs, and leaves the cluster"
+    text = f"{node} was declared fenced while still running and left the cluster"
     stage.record(FencedAliveRecord(stage.time, node, text, target=node))
     if get_cluster_option(stage, node, "fence-reaction", "stop") == "panic":
         stage.schedule(0, events.SelfFenceDue(stage.machines[node].booted), node)
@@ -240,7 +240,7 @@ def panic(stage: MutableCluster, event: ScheduledEvent[events.SelfFenceDue]) -> 
     """Reset the machine."""
     machine = stage.machines[event.node]
     if machine.on and machine.booted == event.data.booted:
-        stage.record(PanicRecord(stage.time, event.node, f"{event.node} resets itself because it was fenced"))
+        stage.record(PanicRecord(stage.time, event.node, f"{event.node} reset itself because it was fenced"))
         power_reset(stage, event.node)
 
 

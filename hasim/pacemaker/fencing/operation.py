@@ -139,7 +139,7 @@ def request(
         FenceRequestRecord(
             stage.time,
             target,
-            f"{node} asks for {action} of {target}",
+            f"{node} requested fencing ({action}) of {target}",
             target=target,
             action=action,
             client=client,
@@ -320,7 +320,7 @@ def _log_attempt(stage: MutableCluster, operation: FenceOperation, attempt: Fenc
         "error" if reason else "notice",
     )
     if reason:
-        message = f"{attempt.device} on {attempt.peer} fails to {attempt.action} {operation.target}: {reason}"
+        message = f"{attempt.device} on {attempt.peer} failed to fence {operation.target} ({attempt.action}): {reason}"
         target = operation.target
         stage.record(
             FenceAttemptFailureRecord(
@@ -383,8 +383,10 @@ def finish(
     text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {outcome}"
     log(stage, at, "finalize_op", f"{text} | id={ended.id[:8]}", "error" if reason else "notice")
     record_type = FenceFailureRecord if reason else FenceSuccessRecord
-    verb = "fails" if reason else "has succeeded"
-    message = f"{ended.action} of {ended.target} {verb}" + (f": {reason}" if reason else f" (by {by})")
+    if reason:
+        message = f"fencing ({ended.action}) of {ended.target} failed: {reason}"
+    else:
+        message = f"{ended.target} was fenced ({ended.action}) by {ended.delegate or 'an unknown node'}"
     result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
     stage.record(record_type(stage.time, ended.target, message, *result))
     stage.schedule(REPLY, events.FencingEnded(operation=ended), at)

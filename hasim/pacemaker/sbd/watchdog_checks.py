@@ -78,7 +78,7 @@ def _check(stage: MutableCluster, node: str) -> None:
         return
     log(stage, node, "pcmk__valid_sbd_timeout", f"Shutting down: {reason}", "emerg")
     stage.record(
-        FatalErrorRecord(stage.time, node, f"Pacemaker on {node} ends and stays down: {reason}", reason=reason)
+        FatalErrorRecord(stage.time, node, f"Pacemaker on {node} exited and will not restart: {reason}", reason=reason)
     )
     stage.schedule(0, events.FatalExitDue(), node)
 

@@ -304,7 +304,7 @@ def test_the_dc_whose_cib_manager_dies_comes_back_too_late_to_keep_its_resources
     session.settle()
     records = [record for record in session.history[-1].records if record.kind in ("operation", "operation-begin")]
     done = [record.text for record in records]
-    assert done.index("start of vip on node2 begins") < done.index("probe of vip on node1: ok")
+    assert done.index("start of vip on node2 began") < done.index("probe of vip on node1: ok")
     assert session.running()["vip"] == ["node2"]
 
 
