@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import csv
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -41,20 +43,37 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return built
 
 
+def install_wheel(wheel: Path, target: Path) -> None:
+    options = ["-q", "--no-deps", "--no-compile", "--target", str(target)]
+    subprocess.run([sys.executable, "-m", "pip", "install", *options, str(wheel)], check=True)
+
+
+@pytest.mark.parametrize("page", ["write-exercises.md", "write-exercises-ja.md"])
+def test_documented_exercise_is_solved_and_graded_with_the_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
+    text = (ROOT / "docs" / "how-to" / page).read_text(encoding="utf-8")
+    definition, verify, show, submit = re.findall(r"```python\n(.*?)```", text, re.DOTALL)[:4]
+    (command,) = re.findall(r"```bash\n(.*?)\n```", text, re.DOTALL)
+    assert len(definition.splitlines()) <= 20
+    (tmp_path / "exercises.py").write_text(definition, encoding="utf-8")
+    install_wheel(wheel, tmp_path / "site")
+    environment = os.environ | {"PYTHONPATH": str(tmp_path / "site"), "HASIM_AUTOSAVE": "class/learner"}
+
+    def run(*arguments: str) -> str:
+        done = subprocess.run(arguments, cwd=tmp_path, env=environment, capture_output=True, encoding="utf-8")
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    assert run(sys.executable, "-c", f"{verify}{submit}import hasim; print(hasim.__file__)").startswith(str(tmp_path))
+    (tmp_path / "class" / "learner").mkdir()
+    learner = show.replace("\nexercise(", "\npanel = exercise(")
+    run(sys.executable, "-c", f"{learner}panel.session.standby('node1'); assert panel.check().goals_met == 1")
+    program, *arguments = command.split()
+    _, *rows = csv.reader(run(sys.executable, str(tmp_path / "site" / "bin" / program), *arguments).splitlines())
+    assert [row[1] for row in rows] == ["100", "50"]
+
+
 def test_lessons_are_found_in_an_installed_wheel(wheel: Path, tmp_path: Path) -> None:
-    command = [
-        sys.executable,
-        "-m",
-        "pip",
-        "install",
-        "-q",
-        "--no-deps",
-        "--no-compile",
-        "--target",
-        str(tmp_path / "site"),
-        str(wheel),
-    ]
-    subprocess.run(command, check=True)
+    install_wheel(wheel, tmp_path / "site")
     code = f"import sys; sys.path.insert(0, {str(tmp_path / 'site')!r})\n{ASK}"
     asked = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
     where, *lessons = asked.stdout.splitlines()

@@ -15,6 +15,7 @@ from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     ExitStatus,
 )
+from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.grading.autograde import SessionGrade
 from hasim.course.grading.class_progress import (
@@ -51,12 +52,14 @@ def add_arguments(parser: CommandParser) -> None:
         default=CPU_SECONDS,
         help="CPU time limit per session (default: %(default)s)",
     )
+    add_exercises_option(parser)
     parser.add_language_option()
 
 
 def run(args: Namespace) -> ExitStatus:
     """Print the progress table once, or repeatedly with ``--watch``."""
-    grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds))
+    validate_exercise_file(args.exercises, args.lang)
+    grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds, args.exercises))
     with suppress(KeyboardInterrupt):
         while True:
             submissions = find_submissions([args.folder], args.lang)

@@ -14,6 +14,7 @@ from hasim.cli.console import (
     use_utf8_output,
 )
 from hasim.cli.output_files import check_output
+from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course import load_exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
@@ -24,6 +25,7 @@ from hasim.host_files import write_text
 EXAMPLES = (
     "hasim grade submissions -o grades.csv",
     "hasim grade submissions --exam 7",
+    "hasim grade submissions --exercises exercises.py",
 )
 
 
@@ -39,33 +41,41 @@ def add_arguments(parser: CommandParser) -> None:
         default=CPU_SECONDS,
         help="CPU time limit per session (default: %(default)s)",
     )
+    add_exercises_option(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
     parser.add_language_option()
 
 
 def run(args: Namespace) -> ExitStatus:
     """Write the gradebook as CSV. If the output file cannot be written, print it instead."""
-    options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds)
+    options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
+    own = validate_exercise_file(args.exercises, args.lang)
     submissions = find_submissions(args.folders, args.lang)
     if not submissions:
         problem = "no session files (*.jsonl) or learner folders found"
         raise CommandError(f"{args.folders[0]}: {problem}", ExitStatus.NO_INPUT)
     sources = [str(path) for submission in submissions for path in submission.files]
+    sources += [args.exercises] if args.exercises else []
     if args.output:
         check_output(args.output, sources)
-    exam_tasks = [task.name for task in build_exam(options.exam)] if args.exam is not None else []
+    exam_tasks = [*(task.name for task in build_exam(options.exam)), *own] if args.exam is not None else []
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
     attempted = {grade.exercise for learner in learners for grade in learner.grades}
-    text = format_gradebook(learners, exam_tasks or [name for name in load_exercises() if name in attempted], args.lang)
+    built_in = [name for name in load_exercises() if name in attempted]
+    text = format_gradebook(learners, exam_tasks or list(dict.fromkeys([*built_in, *own])), args.lang)
+    errors = {grade.remark for learner in learners for grade in learner.grades if grade.has_exercise_error}
+    for message in sorted(errors):
+        print_error(f"{args.exercises}: {message}")
+    status = ExitStatus.INVALID_DATA if errors else ExitStatus.OK
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
     if args.output:
         try:
             write_text(args.output, text, sources=sources)
-            return ExitStatus.OK
+            return status
         except OSError as error:
             print_error(f"{args.output}: {error.strerror or error}; printing the table instead")
     use_utf8_output()
     print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
-    return ExitStatus.CANNOT_WRITE if args.output else ExitStatus.OK
+    return ExitStatus.CANNOT_WRITE if args.output else status

@@ -2,7 +2,8 @@
 
 A `TaskExercise` asks the learner to bring a cluster into a given state. A `QuizExercise` asks a `ClusterQuestion`
 about what the cluster will do. `get_exercise` and `load_exercises` look exercises up by id, and `grade_session`
-grades a saved session.
+grades a saved session. Instructors create their own exercises from the same classes, and `load_exercise_file` reads
+them from a file.
 
 This package has no widgets; see `hasim.lab.exercise`. The solutions are kept in the test suite.
 """
@@ -10,19 +11,29 @@ This package has no widgets; see `hasim.lab.exercise`. The solutions are kept in
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import (
+    Exercise,
+    ExerciseError,
+    ExerciseResult,
+    ExerciseSetup,
+    Misconception,
+    TaskExercise,
+    TaskGoal,
+)
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 
 if TYPE_CHECKING:
     from hasim.course.grading.autograde import SessionGrade, grade_session
+    from hasim.course.grading.exercise_file import load_exercise_file
     from hasim.course.registry import get_exercise, load_exercises
 
 __all__ = [
     "ClusterQuestion",
     "Distractor",
     "Exercise",
+    "ExerciseError",
     "ExerciseResult",
     "ExerciseSetup",
     "Message",
@@ -33,6 +44,7 @@ __all__ = [
     "TaskGoal",
     "get_exercise",
     "grade_session",
+    "load_exercise_file",
     "load_exercises",
 ]
 
@@ -43,4 +55,6 @@ def __getattr__(name: str) -> Any:
         return getattr(import_module("hasim.course.registry"), name)
     if name in ("SessionGrade", "grade_session"):
         return getattr(import_module("hasim.course.grading.autograde"), name)
+    if name == "load_exercise_file":
+        return getattr(import_module("hasim.course.grading.exercise_file"), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

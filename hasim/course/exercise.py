@@ -2,20 +2,82 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any, Protocol, TypeVar
 
+from hasim.course.name_checks import CheckedSession, ValidNames, check_literals
+from hasim.course.notebooks import language
 from hasim.i18n import Message, translate
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.pacemaker.world import World
 from hasim.session import Session, SessionError
-from hasim.session.inputs import FORMAT_VERSION
+from hasim.session.autosave_journal import LEARNER_KEYS
+from hasim.session.errors import UnknownNameError, VerbError
+from hasim.session.inputs import FORMAT_VERSION, SessionInput
 from hasim.session.steps import SETUP_KEY
+from hasim.session.verbs import read_resources
 
 Inputs = tuple[Mapping[str, Any], ...]
 """Session inputs in file format, such as ``{"at": "node1", "run": "..."}`` or ``{"settle": True}``."""
+
+Item = TypeVar("Item")
+
+
+class ExerciseError(ValueError):
+    """An exercise is defined incorrectly. This is a problem for its author to fix, not a learner's mistake."""
+
+
+class _PlainText(Message):
+    """An instructor's text, which is neither translated nor formatted."""
+
+    def render(self, lang: str) -> str:
+        return self.text
+
+
+def convert_text(text: Message | str, argument: str) -> Message:
+    """Return a string or a Message as a Message. Raise TypeError, naming the argument, for anything else."""
+    if not isinstance(text, Message | str):
+        raise TypeError(f"{argument} must be a string, not {type(text).__name__}")
+    return text if isinstance(text, Message) else _PlainText(text)
+
+
+def convert_items(items: object, kind: type[Item], argument: str) -> tuple[Item, ...]:
+    """Return one item or a collection of items as a tuple. Raise TypeError if an item has another type."""
+    result: tuple[Any, ...] = tuple(items) if isinstance(items, Iterable) and not isinstance(items, kind) else (items,)
+    for item in result:
+        if not isinstance(item, kind):
+            raise TypeError(f"{argument} must be a list of {kind.__name__} objects, but contains {item!r}")
+    return result
+
+
+def convert_common_fields(
+    name: str, title: Message | str, text: Message | str, setup: ExerciseSetup | Session | str
+) -> dict[str, Any]:
+    """Check and convert the arguments that tasks and quizzes share."""
+    if not isinstance(name, str):
+        raise TypeError(f"name must be a string such as 'my-course/standby', not {type(name).__name__}")
+    if not name.strip():
+        raise ExerciseError("name must not be empty; use an id such as 'my-course/standby'")
+    if not isinstance(setup, ExerciseSetup | Session | str):
+        raise TypeError(f"setup must be a Session or a scenario name, not {type(setup).__name__}")
+    if not isinstance(setup, ExerciseSetup):
+        setup = ExerciseSetup(setup) if isinstance(setup, str) else ExerciseSetup.from_session(setup)
+    return {"name": name, "title": convert_text(title, "title"), "text": convert_text(text, "text"), "setup": setup}
+
+
+def set_fields(instance: object, **values: object) -> None:
+    """Initialize the fields of a frozen dataclass."""
+    for name, value in values.items():
+        object.__setattr__(instance, name, value)
+
+
+def _require_callable(predicate: SessionPredicate) -> SessionPredicate:
+    if not callable(predicate):
+        raise TypeError(f"predicate must be a function such as 'lambda session: ...', not {type(predicate).__name__}")
+    return predicate
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +109,14 @@ class ExerciseSetup:
     inputs: Inputs = ()
     settings: Mapping[str, Any] = field(default_factory=dict)
     metadata: Mapping[str, Any] = field(default_factory=dict)
+
+    @classmethod
+    def from_session(cls, session: Session) -> ExerciseSetup:
+        """Return a setup that reproduces the current state of a session. Later changes to it have no effect."""
+        excluded = ("hasim", "scenario", "lang", "exercise", SETUP_KEY, *LEARNER_KEYS)
+        settings = {key: value for key, value in session.header.items() if key not in excluded}
+        steps = (*session.setup_steps, *session.history)
+        return cls(session.scenario, tuple(SessionInput(step.input.action).to_json() for step in steps), settings)
 
     def create_session(self, lang: str = "en", name: str = "") -> Session:
         """Create a session in the initial state.
@@ -137,6 +207,9 @@ class Exercise(Protocol):
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Evaluate `session` (a task) or `answer` (a quiz), with feedback in the language `lang`."""
 
+    def validate(self, lang: str = "en") -> None:
+        """Raise ExerciseError if the exercise is defined incorrectly."""
+
 
 @dataclass(frozen=True, slots=True)
 class TaskGoal:
@@ -144,11 +217,12 @@ class TaskGoal:
 
     Parameters
     ----------
-    text : Message
+    text : str or Message
         Describes the required state without saying how to reach it.
     predicate : callable
-        ``predicate(session)`` returns whether the goal is met. It counts as False if it raises `KeyError`,
-        `IndexError` or `SessionError`, or if no node can report the cluster status.
+        ``predicate(session)`` returns whether the goal is met. It gets a fork, so it can inject faults to test the
+        learner's configuration. The goal is unmet if the predicate needs a resource that the learner has deleted or
+        not yet created, or the status of a cluster that is down. Any other exception becomes an `ExerciseError`.
 
     Examples
     --------
@@ -161,6 +235,9 @@ class TaskGoal:
     text: Message
     predicate: SessionPredicate
 
+    def __init__(self, text: Message | str, predicate: SessionPredicate) -> None:
+        set_fields(self, text=convert_text(text, "text"), predicate=_require_callable(predicate))
+
 
 @dataclass(frozen=True, slots=True)
 class Misconception:
@@ -172,8 +249,8 @@ class Misconception:
         The id reported in the gradebook.
     predicate : callable
         ``predicate(session)`` returns whether the learner has made the mistake. Errors are handled as in
-    `TaskGoal`.
-    hint : Message
+        `TaskGoal`.
+    hint : str or Message
         Shown to the learner when the mistake is detected.
 
     Examples
@@ -187,6 +264,9 @@ class Misconception:
     predicate: SessionPredicate
     hint: Message
 
+    def __init__(self, name: str, predicate: SessionPredicate, hint: Message | str) -> None:
+        set_fields(self, name=name, predicate=_require_callable(predicate), hint=convert_text(hint, "hint"))
+
 
 @dataclass(frozen=True, slots=True)
 class TaskExercise:
@@ -196,14 +276,19 @@ class TaskExercise:
     ----------
     name : str
         The exercise id, such as ``"scores/home"``.
-    title, text : Message
-        The heading and the Markdown description.
-    goals : tuple of TaskGoal
+    title, text : str or Message
+        The heading and the Markdown description. A string is shown unchanged in every language.
+    goals : list of TaskGoal
         The conditions that must all hold.
-    misconceptions : tuple of Misconception
+    misconceptions : list of Misconception, optional
         Checked in order while the task is unsolved. The first match provides the hint.
-    setup : ExerciseSetup, optional
-        The initial cluster. Defaults to the tutorial scenario.
+    setup : Session, str or ExerciseSetup, default "tutorial"
+        The initial cluster: a session in the state in which the learner starts, or the name of a scenario.
+    creates : list of str, optional
+        The resources and other names that the goals use but the initial cluster lacks. Any other unknown name is
+        reported as a typo.
+    removes : list of str, optional
+        The initial primitives that the learner may delete or replace.
 
     Examples
     --------
@@ -224,12 +309,115 @@ class TaskExercise:
     text: Message
     goals: tuple[TaskGoal, ...]
     misconceptions: tuple[Misconception, ...]
-    setup: ExerciseSetup = field(default_factory=ExerciseSetup)
+    setup: ExerciseSetup
+    creates: tuple[str, ...]
+    removes: tuple[str, ...]
+
+    def __init__(
+        self,
+        name: str,
+        title: Message | str,
+        text: Message | str,
+        goals: Iterable[TaskGoal],
+        misconceptions: Iterable[Misconception] = (),
+        setup: ExerciseSetup | Session | str = "tutorial",
+        creates: Iterable[str] = (),
+        removes: Iterable[str] = (),
+    ) -> None:
+        set_fields(
+            self,
+            **convert_common_fields(name, title, text, setup),
+            goals=convert_items(goals, TaskGoal, "goals"),
+            misconceptions=convert_items(misconceptions, Misconception, "misconceptions"),
+            creates=convert_items(creates, str, "creates"),
+            removes=convert_items(removes, str, "removes"),
+        )
+        if not self.goals:
+            raise ExerciseError(f"{name} has no goals; add at least one TaskGoal")
+
+    def validate(self, lang: str = "en") -> None:
+        """Check the goals and misconceptions against the initial cluster.
+
+        `verify`, `hasim.lab.exercise` and grading call this method automatically.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            The language of error messages.
+
+        Raises
+        ------
+        ExerciseError
+            If a predicate uses an unknown resource or node, or raises an exception.
+        """
+        start = self.setup.create_session(lang)
+        names = ValidNames.collect(start, self.creates, lang)
+        items: list[TaskGoal | Misconception] = [*self.goals, *self.misconceptions]
+        for item in items:
+            try:
+                check_literals(item.predicate, start, names)
+            except UnknownNameError as error:
+                raise self._create_error(item, error, lang) from None
+            self._test(item, start, lang)
+
+    def verify(self, solution: str | Callable[[Session], object], *, lang: str | None = None) -> Session:
+        """Check that the task is unsolved at the start and that a solution meets every goal.
+
+        Parameters
+        ----------
+        solution : str or callable
+            Shell commands for the first node, one per line, or a function that changes the session it is given.
+            The cluster settles after each command and after the function.
+        lang : str, optional
+            The language of error messages. Defaults to the notebook's language.
+
+        Returns
+        -------
+        Session
+            The solved session. Save it to get a sample submission for ``hasim grade``.
+
+        Raises
+        ------
+        ExerciseError
+            If `validate` fails, if the goals are met without any action, or if the solution does not meet them.
+
+        Examples
+        --------
+        >>> goal = TaskGoal("httpd runs on node2", lambda session: session.running()["httpd"] == ["node2"])
+        >>> task = TaskExercise("my-course/move", "Move the website", "Move it to node2.", [goal])
+        >>> task.verify("crm node standby node1").running()["httpd"]
+        ['node2']
+        """
+        if not (isinstance(solution, str) or callable(solution)):
+            raise TypeError(f"solution must be a string of commands or a function, not {type(solution).__name__}")
+        lang = lang or language()
+        self.validate(lang)
+        session = self.setup.create_session(lang, self.name)
+        untouched = session.fork()
+        untouched.settle()
+        if any(self.evaluate(state, lang=lang).done for state in (session, untouched)):
+            raise ExerciseError(translate("author.already_solved", lang, name=self.name))
+        if isinstance(solution, str):
+            self._run_commands(session, solution, lang)
+        else:
+            solution(session)
+            session.settle()
+        if unmet := [f"* {text}" for text, met in self.evaluate(session, lang=lang).goals if not met]:
+            raise ExerciseError("\n".join([translate("author.unsolved", lang, name=self.name), *unmet]))
+        return session
+
+    def _run_commands(self, session: Session, commands: str, lang: str) -> None:
+        for line in filter(None, map(str.strip, commands.replace("\\\n", "").splitlines())):
+            result = session.run(session.nodes[0], line)
+            if result.exit:
+                message = translate("author.command_failed", lang, name=self.name, command=line)
+                raise ExerciseError(f"{message}\n{result.stdout}{result.stderr}".rstrip())
+            session.settle()
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Evaluate the goals against a session.
 
-        Removing one of the initial resources, or changing its agent, adds an unmet goal.
+        Removing one of the initial resources, or changing its agent, adds an unmet goal unless it is in `removes`.
 
         Parameters
         ----------
@@ -244,26 +432,59 @@ class TaskExercise:
         -------
         ExerciseResult
             The state of each goal, and a hint if a misconception was detected.
+
+        Raises
+        ------
+        ExerciseError
+            If a predicate uses an unknown resource or node, or raises an exception.
         """
-        goals = tuple((goal.text.render(lang), _evaluate(goal.predicate, session)) for goal in self.goals)
-        if names := _find_replaced_resources(session):
+        goals = tuple((goal.text.render(lang), self._test(goal, session, lang)) for goal in self.goals)
+        if names := [name for name in _find_replaced_resources(session) if name not in self.removes]:
             goals += ((translate("exercise.replaced", lang, names=", ".join(names)), False),)
         done = all(met for _, met in goals)
         detected = (
             None
             if done
-            else next((candidate for candidate in self.misconceptions if _evaluate(candidate.predicate, session)), None)
+            else next((candidate for candidate in self.misconceptions if self._test(candidate, session, lang)), None)
         )
         hint = detected.hint.render(lang) if detected is not None else ""
         return ExerciseResult(done, goals, detected.name if detected is not None else "", hint)
 
+    def _test(self, item: TaskGoal | Misconception, session: Session, lang: str) -> bool:
+        """Call a predicate. Return False if it fails because of the learner's cluster rather than a defect."""
+        if str(getattr(item.predicate, "__module__", "")).startswith("hasim.course."):
+            # The test suite verifies the built-in predicates, so their names need no declaration.
+            with suppress(KeyError, IndexError, NoClusterError, SessionError):
+                return bool(item.predicate(session))
+            return False
+        names = ValidNames.collect(session, self.creates, lang)
+        try:
+            return bool(item.predicate(CheckedSession.wrap(session, names)))
+        except MemoryError:
+            raise
+        except Exception as error:
+            if _is_caused_by_learner(error, session, names):
+                return False
+            raise self._create_error(item, error, lang) from error
 
-def _evaluate(predicate: SessionPredicate, session: Session) -> bool:
-    """Call a predicate, treating unknown names and an unreachable cluster as False."""
-    try:
-        return bool(predicate(session))
-    except (KeyError, IndexError, NoClusterError, SessionError):
-        return False
+    def _create_error(self, item: TaskGoal | Misconception, error: Exception, lang: str) -> ExerciseError:
+        label = item.text.render(lang) if isinstance(item, TaskGoal) else item.name
+        if isinstance(error, UnknownNameError):
+            return ExerciseError(translate("author.unknown_name", lang, name=self.name, goal=label, reason=error))
+        reason = f"{type(error).__name__}: {error}"
+        return ExerciseError(translate("author.goal_failed", lang, name=self.name, goal=label, reason=reason))
+
+
+def _is_caused_by_learner(error: Exception, session: Session, names: ValidNames) -> bool:
+    """Return whether a predicate raised because something valid is missing or stopped in the learner's cluster."""
+    if isinstance(error, UnknownNameError):
+        exists = error.name in (*read_resources(session.world), *session.machines)
+        return error.name in names.by_kind["subject"] and not exists
+    if isinstance(error, KeyError):
+        return bool(error.args) and error.args[0] in names.by_kind["subject"]
+    if isinstance(error, AttributeError) and error.obj is None and error.name:
+        return any(session.view(node) is None for node in session.nodes)  # The predicate used `view` or `cib`.
+    return isinstance(error, IndexError | NoClusterError | VerbError)
 
 
 def _find_replaced_resources(session: Session) -> list[str]:

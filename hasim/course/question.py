@@ -10,9 +10,11 @@ from typing import Final
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
 from hasim.course import measurements
+from hasim.course.name_checks import ValidNames
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
 from hasim.session import Session
+from hasim.session.errors import check_name
 from hasim.views.resource_hierarchy import list_primitives
 
 NOWHERE: Final = "nowhere"
@@ -79,6 +81,15 @@ class ClusterQuestion:
             The answer, or ``""`` if it depends on the cluster status and no node can report it.
         """
         return KINDS[self.kind].solve(self, session, before)
+
+    def check(self, names: ValidNames) -> None:
+        """Raise UnknownNameError if the kind is unknown, or if its resource or node is missing or not in `names`."""
+        check_name("question", self.kind, KINDS, names.lang)
+        arguments = KINDS[self.kind].arguments.split()
+        if "RESOURCE" in arguments or self.resource:
+            names.check("resource" if "RESOURCE" in arguments else "subject", self.resource)
+        if "NODE" in arguments:
+            names.check("node", self.node)
 
     def is_tied(self, answer: str, session: Session, since: float) -> bool:
         """Return whether the answer names a node that lost only a scheduler tie-break.
@@ -152,14 +163,16 @@ def format_question(question: ClusterQuestion, lang: str) -> str:
 
 def list_choices(question: ClusterQuestion, before: Session, lang: str) -> dict[str, str]:
     """Map each possible answer to its label. The choices do not depend on the outcome."""
-    kind = KINDS[question.kind]
+    answers = KINDS[question.kind].list_answers(question, before)
+    return {answer: format_choice(question, answer, lang) for answer in answers}
 
-    def format_label(answer: str) -> str:
-        if answer.startswith("#"):
-            return translate(kind.labels.get("#", "predict.choice.nodes"), lang, count=int(answer[1:]))
-        return translate(kind.labels[answer], lang) if answer in kind.labels else format_answer(answer, lang)
 
-    return {answer: format_label(answer) for answer in kind.list_answers(question, before)}
+def format_choice(question: ClusterQuestion, answer: str, lang: str) -> str:
+    """Return the label of one of the answers to a question."""
+    labels = KINDS[question.kind].labels if question.kind in KINDS else {}
+    if answer[:1] == "#" and answer[1:].isdecimal():
+        return translate(labels.get("#", "predict.choice.nodes"), lang, count=int(answer[1:]))
+    return translate(labels[answer], lang) if answer in labels else format_answer(answer, lang)
 
 
 def describe_truth(question: ClusterQuestion, truth: str, lang: str) -> str:

@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
 
-from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.question import NOWHERE, ClusterQuestion, format_answer, is_correct
+from hasim.course.exercise import (
+    ExerciseError,
+    ExerciseResult,
+    ExerciseSetup,
+    Inputs,
+    convert_common_fields,
+    convert_items,
+    convert_text,
+    set_fields,
+)
+from hasim.course.name_checks import ValidNames
+from hasim.course.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
 from hasim.i18n import Message, translate
-from hasim.session import Session
+from hasim.session import Session, SessionError
 from hasim.session.sandbox import simulate
 
 
@@ -22,7 +33,7 @@ class Distractor:
         The id of the misconception, as reported in the gradebook.
     answer : callable
         ``answer(before, after)`` computes the wrong answer from the sessions before and after the quiz's inputs.
-    hint : Message
+    hint : str or Message
         Shown to a learner who gives that answer.
 
     Examples
@@ -36,6 +47,9 @@ class Distractor:
     answer: Callable[[Session, Session], str]
     hint: Message
 
+    def __init__(self, name: str, answer: Callable[[Session, Session], str], hint: Message | str) -> None:
+        set_fields(self, name=name, answer=answer, hint=convert_text(hint, "hint"))
+
 
 @dataclass(frozen=True, slots=True)
 class QuizExercise:
@@ -47,20 +61,20 @@ class QuizExercise:
     ----------
     name : str
         The exercise id, such as ``"scores/sum"``.
-    title, text : Message
+    title, text : str or Message
         The heading and the Markdown description.
-    inputs : tuple of dict
+    inputs : list of dict
         The session inputs whose effect the learner predicts.
     question : ClusterQuestion
         What is asked about the resulting state.
-    distractors : tuple of Distractor
+    distractors : list of Distractor, optional
         The wrong answers that have a hint.
-    setup : ExerciseSetup, optional
-        The initial cluster. Defaults to the tutorial scenario.
-    choices : tuple of str, optional
-        The answers offered. Defaults to each node and ``"nowhere"``.
-    labels : mapping of str to Message, optional
-        Translatable labels for choices that are not names.
+    setup : Session, str or ExerciseSetup, default "tutorial"
+        The initial cluster, as for `TaskExercise`.
+    choices : list of str, optional
+        The answers offered. The default depends on the kind of question.
+    labels : mapping of str to str or Message, optional
+        Labels for choices that are not names.
 
     Examples
     --------
@@ -81,19 +95,73 @@ class QuizExercise:
     inputs: Inputs
     question: ClusterQuestion
     distractors: tuple[Distractor, ...]
-    setup: ExerciseSetup = field(default_factory=ExerciseSetup)
-    choices: tuple[str, ...] = ()
-    labels: Mapping[str, Message] = field(default_factory=dict)
+    setup: ExerciseSetup
+    choices: tuple[str, ...]
+    labels: Mapping[str, Message]
+
+    def __init__(
+        self,
+        name: str,
+        title: Message | str,
+        text: Message | str,
+        inputs: Iterable[Mapping[str, Any]],
+        question: ClusterQuestion,
+        distractors: Iterable[Distractor] = (),
+        setup: ExerciseSetup | Session | str = "tutorial",
+        choices: Iterable[str] = (),
+        labels: Mapping[str, Message | str] | None = None,
+    ) -> None:
+        if not isinstance(question, ClusterQuestion):
+            raise TypeError(f"question must be a ClusterQuestion, not {type(question).__name__}")
+        set_fields(
+            self,
+            **convert_common_fields(name, title, text, setup),
+            inputs=convert_items(inputs, dict, "inputs"),
+            question=question,
+            distractors=convert_items(distractors, Distractor, "distractors"),
+            choices=convert_items(choices, str, "choices"),
+            labels={answer: convert_text(label, "labels") for answer, label in (labels or {}).items()},
+        )
+
+    def validate(self, lang: str = "en") -> None:
+        """Check that the inputs can be applied and that one of the choices is correct.
+
+        `hasim.lab.exercise` and grading call this method automatically.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            The language of error messages.
+
+        Raises
+        ------
+        ExerciseError
+            If the question or an input is invalid, or if no choice is correct.
+        """
+        before, question = self.setup.create_session(lang), self.question
+        try:
+            after = self.apply_inputs(before)
+            if type(question) is ClusterQuestion:
+                question.check(ValidNames.collect(after, (), lang))
+        except SessionError as error:
+            raise ExerciseError(f"{self.name}: {error}") from None
+        truth = question.solve(after, before)
+        if not any(is_correct(answer, truth) for answer in self.list_choices(before)):
+            raise ExerciseError(translate("author.no_correct_choice", lang, name=self.name, answer=truth))
 
     def list_choices(self, session: Session) -> tuple[str, ...]:
         """Return the answers offered for `session`, a session of this exercise."""
-        return self.choices or (*session.nodes, NOWHERE)
+        if self.choices or self.question.kind == "where":
+            return self.choices or (*session.nodes, NOWHERE)
+        return tuple(KINDS[self.question.kind].list_answers(self.question, session))
 
     def format_choice(self, answer: str, lang: str) -> str:
         """Return the label of `answer` in the language `lang`."""
         if answer in self.labels:
             return self.labels[answer].render(lang)
-        return format_answer(answer, lang) if answer == NOWHERE else answer
+        if self.choices and answer != NOWHERE:
+            return answer
+        return format_choice(self.question, answer, lang)
 
     def apply_inputs(self, before: Session) -> Session:
         """Return a fork of `before` with the quiz's inputs applied."""

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
 
 from hasim.course import exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
-from hasim.course.exercise import Exercise
+from hasim.course.exercise import Exercise, ExerciseError, TaskExercise
 from hasim.course.pre_post_test import PHASES, build_test
+from hasim.course.quiz import QuizExercise
+from hasim.i18n import translate
 
 
 @cache
@@ -48,6 +51,19 @@ def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Exercise]:
         if entry.name in by_name:
             raise ValueError(f"two exercises are called {entry.name}")
         by_name[entry.name] = entry
+    return by_name
+
+
+def add_exercises(exercises: Iterable[Exercise], exam: int = PRACTICE_EXAM, lang: str = "en") -> dict[str, Exercise]:
+    """Return a new dict of the built-in exercises and the given ones. Raise ExerciseError if an id is in use."""
+    built_in = load_exercises(exam)
+    by_name = dict(built_in)
+    for exercise in exercises:
+        if not isinstance(exercise, TaskExercise | QuizExercise):
+            raise TypeError(f"expected a TaskExercise or a QuizExercise, not {type(exercise).__name__}")
+        if by_name.setdefault(exercise.name, exercise) is not exercise:
+            key = "author.built_in_id" if exercise.name in built_in else "author.duplicate_id"
+            raise ExerciseError(translate(key, lang, name=exercise.name))
     return by_name
 
 

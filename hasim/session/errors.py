@@ -14,6 +14,9 @@ MAX_CHOICES = 16
 class UnknownNameError(SessionError, KeyError):
     """A resource, node or other name does not exist. This is both a `ValueError` and a `KeyError`."""
 
+    name: object = None
+    """The name that was not found."""
+
     def __str__(self) -> str:
         return str(self.args[0])  # KeyError would quote the message
 
@@ -34,4 +37,6 @@ def check_name(kind: str, name: object, known: Iterable[object], lang: str) -> N
     if choices:
         names = ", ".join(map(str, choices[:MAX_CHOICES])) + (", …" if len(choices) > MAX_CHOICES else "")
         message += translate("session.choices", lang, names=names)
-    raise UnknownNameError(message)
+    error = UnknownNameError(message)
+    error.name = name
+    raise error

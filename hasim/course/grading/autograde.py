@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from hashlib import blake2b
 
 from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.exercise import Exercise, ExerciseResult, TaskExercise
-from hasim.course.registry import load_exercises
+from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult, TaskExercise
+from hasim.course.registry import add_exercises
 from hasim.i18n import translate
 from hasim.session import Session, SessionError
 from hasim.session.autosave_journal import drop_partial_line
@@ -51,6 +51,8 @@ class SessionGrade:
         Whether the exercise is a question rather than a task.
     is_backup : bool
         Whether the file is the automatic backup of a session that the learner replaced.
+    has_exercise_error : bool
+        Whether ``hasim grade`` could not grade the session because the exercise is defined incorrectly.
     """
 
     learner: str
@@ -66,9 +68,12 @@ class SessionGrade:
     remark: str = ""
     is_quiz: bool = False
     is_backup: bool = False
+    has_exercise_error: bool = False
 
 
-def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: str = "en") -> SessionGrade:
+def grade_session(
+    learner: str, text: str, *, exercises: Iterable[Exercise] = (), exam: int = PRACTICE_EXAM, lang: str = "en"
+) -> SessionGrade:
     """Replay a saved session and grade its exercise.
 
     The replay runs in the calling process without resource limits. Use ``hasim grade`` for untrusted files.
@@ -79,6 +84,8 @@ def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: s
         The name to put in the result.
     text : str
         The content of a session file.
+    exercises : list of Exercise, optional
+        Your own exercises, which are graded in addition to the built-in ones.
     exam : int, default 1
         The exam number chosen by the teacher. Exam sessions with another number are rejected.
     lang : str, default "en"
@@ -91,6 +98,8 @@ def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: s
 
     Raises
     ------
+    ExerciseError
+        If the exercise is one of `exercises` and is defined incorrectly, or if an id is already in use.
     MemoryError
         If the replay runs out of memory. All other errors are reported in `remark`.
 
@@ -104,16 +113,19 @@ def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: s
     >>> grade.points, grade.misconception
     (50, 'cleanup-moves-back')
     """
-    grade = SessionGrade(learner)
+    grade, own = SessionGrade(learner), list(exercises)
+    by_name = add_exercises(own, exam, lang)
     try:
         if text.count("\n") > MAX_INPUTS:
             return replace(grade, remark=translate("grade.long", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
         header, _ = parse_session_file(text)
         grade = replace(grade, exercise=str(header.get("exercise", "")))
-        exercise = load_exercises(exam).get(grade.exercise)
+        exercise = by_name.get(grade.exercise)
         if exercise is None:
             return replace(grade, remark=translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
+        if exercise in own:
+            exercise.validate(lang)
         if any(header.get(name) != value for name, value in exercise.setup.metadata.items()):
             return replace(grade, remark=translate("grade.other-exam", lang, number=exam))
         localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
@@ -123,14 +135,14 @@ def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: s
         return _evaluate_session(grade, exercise, session, lang)
     except SessionError as error:
         return replace(grade, remark=translate("grade.no-session", lang, reason=error))
-    except MemoryError:
+    except (MemoryError, ExerciseError):
         raise
     except Exception as error:  # Submitted files are untrusted.
         return replace(grade, remark=translate("grade.fault", lang, reason=f"{type(error).__name__}: {error}"))
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
-    result = exercise.evaluate(session, str(session.header.get("answer", "")))
+    result = exercise.evaluate(session, str(session.header.get("answer", "")), lang)
     return replace(
         grade,
         done=bool(result.done),

@@ -12,14 +12,17 @@ import re
 import signal
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import redirect_stdout, suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from threading import Event
 
+from hasim.course.exercise import Exercise, ExerciseError
 from hasim.course.grading.autograde import SessionGrade, grade_session
+from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submissions import LearnerSubmission, read_exercise_name
 from hasim.host_files import read_text
@@ -49,11 +52,12 @@ CHILD = (
 
 @dataclass(frozen=True, slots=True)
 class GradingOptions:
-    """The exam number, the language of remarks, and the CPU time limit per session."""
+    """The exam number, the language of remarks, the CPU time limit per session, and the instructor's file."""
 
     exam: int
     lang: str = "en"
     seconds: int = CPU_SECONDS
+    exercise_file: str = ""
 
 
 class SessionGrader:
@@ -178,9 +182,14 @@ def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
 def main(path: str, options_json: str) -> None:
     """Print the grade of one session as JSON. This is the subprocess entry point."""
     options = GradingOptions(**json.loads(options_json))
-    _set_resource_limits(options.seconds)
     try:
-        grade = grade_session("", read_session_file(Path(path)), exam=options.exam, lang=options.lang)
+        with redirect_stdout(sys.stderr):  # An instructor's goals may print.
+            exercises = _load_own_exercises(options, read_exercise_name(Path(path)))
+            _set_resource_limits(options.seconds, exclude_current_usage=bool(options.exercise_file))
+            text = read_session_file(Path(path))
+            grade = grade_session("", text, exercises=exercises, exam=options.exam, lang=options.lang)
+    except ExerciseError as error:
+        grade = SessionGrade("", remark=str(error), has_exercise_error=True)
     except OSError as error:
         grade = _create_unreadable_grade(error, options.lang)
     except MemoryError:
@@ -188,13 +197,28 @@ def main(path: str, options_json: str) -> None:
     print(json.dumps(asdict(grade)))
 
 
-def _set_resource_limits(seconds: int) -> None:
+def _load_own_exercises(options: GradingOptions, name: str | None) -> list[Exercise]:
+    """Load the instructor's exercise with this id, and the libraries that its goals import."""
+    exercises = load_exercise_file(options.exercise_file, options.lang) if options.exercise_file else []
+    selected = [exercise for exercise in exercises if exercise.name == name]
+    for exercise in selected:
+        exercise.validate(options.lang)
+    return selected
+
+
+def _set_resource_limits(seconds: int, *, exclude_current_usage: bool) -> None:
+    """Limit this process. What an instructor's file has used so far must not count against the learner."""
     if resource is None:
         return
+    memory = MEMORY_LIMIT_MB * 2**20
+    if exclude_current_usage:
+        seconds += int(time.process_time())
+        with suppress(OSError):  # Only Linux has this file.
+            memory += int(Path("/proc/self/statm").read_text().split()[0]) * resource.getpagesize()
     limits = {
         resource.RLIMIT_CORE: 0,
         resource.RLIMIT_CPU: seconds,
-        resource.RLIMIT_AS: MEMORY_LIMIT_MB * 2**20,
+        resource.RLIMIT_AS: memory,
     }
     for kind, limit in limits.items():
         with suppress(ValueError, OSError):  # The limit may be unsupported or already lower.

@@ -12,11 +12,12 @@ from typing import Any, Final
 import ipywidgets as widgets
 from IPython import display as _display_module
 
-from hasim.course import Exercise, ExerciseResult, QuizExercise, load_exercises
+from hasim.course import Exercise, ExerciseError, ExerciseResult, QuizExercise, load_exercises
 from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.generated import TASK_GENERATORS
 from hasim.course.generated.injected_faults import record_faults
 from hasim.course.notebooks import language
+from hasim.course.registry import add_exercises
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.i18n import translate
 from hasim.lab.board import Board
@@ -44,7 +45,9 @@ class FeedbackLevel(IntEnum):
     """Goals and misconception hints."""
 
 
-def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: int = PRACTICE_EXAM) -> ExercisePanel:
+def exercise(
+    name: str | Exercise, *, lang: str | None = None, hints: bool = True, exam: int = PRACTICE_EXAM
+) -> ExercisePanel:
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
@@ -52,8 +55,8 @@ def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: in
 
     Parameters
     ----------
-    name : str
-        The exercise id, such as ``"scores/home"``. See `hasim.course.load_exercises`.
+    name : str, TaskExercise or QuizExercise
+        Your own exercise, or the id of a built-in one, such as ``"scores/home"`` (see `hasim.course.load_exercises`).
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     hints : bool, default True
@@ -70,6 +73,8 @@ def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: in
     ------
     KeyError
         If the id is unknown. The message lists the valid ids.
+    hasim.course.ExerciseError
+        If your own exercise is defined incorrectly, for example with a mistyped resource name in a goal.
 
     Examples
     --------
@@ -79,7 +84,12 @@ def exercise(name: str, *, lang: str | None = None, hints: bool = True, exam: in
     'cleanup-moves-back'
     """
     panel_lang = lang or language()
-    exercises = load_exercises(exam)
+    if isinstance(name, str):
+        exercises = load_exercises(exam)
+    else:
+        exercises = add_exercises([name], exam, panel_lang)
+        name.validate(panel_lang)
+        name = name.name
     if name not in exercises:
         raise KeyError(translate("exercise.unknown", panel_lang, name=name, names=", ".join(exercises)))
     return create_panel(exercises[name], panel_lang, FeedbackLevel.ALL if hints else FeedbackLevel.GOALS)
@@ -159,6 +169,8 @@ class ExercisePanel:
         try:
             DOCK.activate(self.board.view)
             callback()
+        except ExerciseError as error:
+            self._set_html(render_line(translate("author.for_instructor", self.lang, reason=error), HINT))
         except Exception as error:
             self._set_html(render_line(self.board.controller.handle_error(error), OPEN))
 

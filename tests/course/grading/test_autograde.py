@@ -133,13 +133,12 @@ def test_fingerprint_ignores_waits() -> None:
     assert grade_session("a", session.dumps()).fingerprint == grade_session("b", solved()).fingerprint != ""
 
 
-def test_losing_initially_met_goal_scores_zero(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_losing_initially_met_goal_scores_zero() -> None:
     text = Message("leave it alone")
     task = TaskExercise(
         "leave", text, text, goals=(TaskGoal(text, lambda session: not session.history),), misconceptions=()
     )
-    monkeypatch.setattr("hasim.course.grading.autograde.load_exercises", lambda exam: {"leave": task})
     session = task.setup.create_session("en", "leave")
     session.wait(1)
-    grade = grade_session("a", session.dumps())
+    grade = grade_session("a", session.dumps(), exercises=[task])
     assert (grade.remark, grade.done, grade.points) == ("", False, 0)

@@ -1,0 +1,31 @@
+"""The ``--exercises`` option of ``hasim grade`` and ``hasim class``."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import redirect_stdout
+
+from hasim.cli.arguments import CommandParser
+from hasim.cli.console import report_read_errors
+from hasim.course.exercise import ExerciseError
+from hasim.course.grading.exercise_file import load_exercise_file
+from hasim.session import SessionError
+
+
+def add_exercises_option(parser: CommandParser) -> None:
+    """Define the option."""
+    parser.add_argument(
+        "--exercises",
+        metavar="FILE",
+        default="",
+        help="Python file or notebook with your own exercises; it is executed, so never use a learner's copy",
+    )
+
+
+def validate_exercise_file(path: str, lang: str) -> list[str]:
+    """Return the ids of the exercises in a file, or none if `path` is empty. Raise CommandError for any defect."""
+    with report_read_errors(path, ExerciseError, SessionError), redirect_stdout(sys.stderr):
+        exercises = load_exercise_file(path, lang) if path else []
+        for exercise in exercises:
+            exercise.validate(lang)
+    return [exercise.name for exercise in exercises]
