@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from hasim.course.name_checks import CheckedSession, ValidNames, check_literals
-from hasim.course.notebooks import language
 from hasim.i18n import Message, translate
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.primitive_lookup import list_primitives
@@ -354,13 +354,15 @@ class TaskExercise:
         names = ValidNames.collect(start, self.creates, lang)
         items: list[TaskGoal | Misconception] = [*self.goals, *self.misconceptions]
         for item in items:
+            if _is_built_in(item.predicate):
+                continue
             try:
                 check_literals(item.predicate, start, names)
             except UnknownNameError as error:
-                raise self._create_error(item, error, lang) from None
+                raise self._create_error(item, error, names) from None
             self._test(item, start, lang)
 
-    def verify(self, solution: str | Callable[[Session], object], *, lang: str | None = None) -> Session:
+    def verify(self, solution: str | Callable[[Session], object], *, lang: str = "en") -> Session:
         """Check that the task is unsolved at the start and that a solution meets every goal.
 
         Parameters
@@ -368,8 +370,8 @@ class TaskExercise:
         solution : str or callable
             Shell commands for the first node, one per line, or a function that changes the session it is given.
             The cluster settles after each command and after the function.
-        lang : str, optional
-            The language of error messages. Defaults to the notebook's language.
+        lang : str, default "en"
+            The language of error messages.
 
         Returns
         -------
@@ -390,7 +392,6 @@ class TaskExercise:
         """
         if not (isinstance(solution, str) or callable(solution)):
             raise TypeError(f"solution must be a string of commands or a function, not {type(solution).__name__}")
-        lang = lang or language()
         self.validate(lang)
         session = self.setup.create_session(lang, self.name)
         untouched = session.fork()
@@ -452,8 +453,7 @@ class TaskExercise:
 
     def _test(self, item: TaskGoal | Misconception, session: Session, lang: str) -> bool:
         """Call a predicate. Return False if it fails because of the learner's cluster rather than a defect."""
-        if str(getattr(item.predicate, "__module__", "")).startswith("hasim.course."):
-            # The test suite verifies the built-in predicates, so their names need no declaration.
+        if _is_built_in(item.predicate):
             with suppress(KeyError, IndexError, NoClusterError, SessionError):
                 return bool(item.predicate(session))
             return False
@@ -465,14 +465,22 @@ class TaskExercise:
         except Exception as error:
             if _is_caused_by_learner(error, session, names):
                 return False
-            raise self._create_error(item, error, lang) from error
+            raise self._create_error(item, error, names) from error
 
-    def _create_error(self, item: TaskGoal | Misconception, error: Exception, lang: str) -> ExerciseError:
+    def _create_error(self, item: TaskGoal | Misconception, error: Exception, names: ValidNames) -> ExerciseError:
+        lang = names.lang
         label = item.text.render(lang) if isinstance(item, TaskGoal) else item.name
         if isinstance(error, UnknownNameError):
-            return ExerciseError(translate("author.unknown_name", lang, name=self.name, goal=label, reason=error))
+            key = "author.wrong_kind" if error.name in names.by_kind["subject"] else "author.unknown_name"
+            return ExerciseError(translate(key, lang, name=self.name, goal=label, reason=error))
         reason = f"{type(error).__name__}: {error}"
         return ExerciseError(translate("author.goal_failed", lang, name=self.name, goal=label, reason=reason))
+
+
+def _is_built_in(predicate: SessionPredicate) -> bool:
+    """Return whether a predicate is part of the course, whose names the test suite checks instead."""
+    function = predicate.func if isinstance(predicate, partial) else predicate
+    return str(getattr(function, "__module__", "")).startswith("hasim.course.")
 
 
 def _is_caused_by_learner(error: Exception, session: Session, names: ValidNames) -> bool:

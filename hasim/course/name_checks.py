@@ -111,7 +111,7 @@ def check_literals(predicate: Callable[..., object], start: Session, names: Vali
     This finds names that are compared rather than looked up, as in ``nodes == ["nod2"]``.
     """
     cib = get_current_cib(start.world)
-    # Words such as "node" or "pingd" resemble names, but have their own meaning in the CIB.
+    # Words such as "node" or an agent type can resemble names, but have their own meaning in the CIB.
     words = {"node", "nodes", *re.findall(r"[\w.-]+", cib.text() if cib is not None else "")}
     valid = [name.lower() for name in names.by_kind["subject"]]
     for text in _list_strings(predicate):

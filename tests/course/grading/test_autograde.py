@@ -65,7 +65,7 @@ def test_invalid_session_is_reported() -> None:
         == grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark
     )
     unknown = '{"hasim": 1, "scenario": "tutorial", "exercise": "x/y"}\n'
-    assert "no such exercise" == grade_session("a", unknown).remark
+    assert grade_session("a", unknown).remark.startswith("unknown exercise;")
     assert grade_session("a", unknown + '{"wait": 1}\n' * 5001).remark.startswith("more than")
 
 
