@@ -81,7 +81,9 @@ def test_mistyped_name_is_an_error_for_the_author(predicate: Any, name: str) -> 
 
 
 def test_words_that_resemble_names_are_accepted() -> None:
-    create_task(lambda s: s.view().nodes["node1"] == "online" and s.fault("unplug", **{"node": "node1"})).validate()
+    create_task(
+        lambda s: s.view().nodes["node1"] == "online" and s.apply({"fault": "unplug", "node": "node1"})
+    ).validate()
 
 
 def test_missing_resource_or_cluster_only_fails_the_goal() -> None:
