@@ -1,7 +1,8 @@
-"""Say who publishes this copy of the project: `python docs/publisher.py OWNER/NAME`.
+"""Set the address of the published repository: ``python docs/publisher.py OWNER/NAME``.
 
-Owner and name stand in `pyproject.toml`, from which `hasim link`, the wheel and the site take them. Files that are read
-as they are cannot: this script changes the links in them along with it. It needs nothing but Python.
+The address is stored in ``pyproject.toml``, where ``hasim link``, the wheel and the site read it. This script also adds
+it to ``CITATION.cff`` and adds launch badges to the READMEs. It uses only the standard library, so that it can run
+before hasim is installed.
 """
 
 from __future__ import annotations
@@ -11,45 +12,56 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-FILES = ("pyproject.toml", "README.md", "CITATION.cff")
-"""Where links to the repository, to its pages and to Binder stand; the first one is what all others follow."""
-
-
-def links(owner: str, name: str) -> tuple[str, ...]:
-    """How the addresses of a project begin: the repository, in Binder, its pages."""
-    return f"github.com/{owner}/{name}", f"mybinder.org/v2/gh/{owner}/{name}", f"{owner.lower()}.github.io/{name}"
+READMES = {
+    "README.md": ("en", "Run in your browser", "Open in Binder"),
+    "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く"),
+}
+"""The language of each README and the alternative texts of its badges."""
+FILES = ("pyproject.toml", "CITATION.cff", *READMES)
+REPOSITORY = r'(?m)^Repository = "https://github\.com/([\w.-]+)/([\w.-]+)"$'
 
 
 def publisher(root: Path = ROOT) -> tuple[str, str]:
-    """The owner and name that the project's description gives."""
-    text = (root / FILES[0]).read_text(encoding="utf-8")
-    owner, name = re.findall(r'(?m)^Repository = "https://github\.com/([\w.-]+)/([\w.-]+)"$', text)[0]
+    """Return the repository's owner and name."""
+    owner, name = re.findall(REPOSITORY, (root / "pyproject.toml").read_text(encoding="utf-8"))[0]
     return owner, name
 
 
 def address(root: Path = ROOT) -> str:
-    """The address of the project's pages, "" as long as nobody has said who publishes it."""
+    """Return the URL of the documentation site, or "" if the repository address is not set."""
     owner, name = publisher(root)
     return "" if owner == "OWNER" else f"https://{owner.lower()}.github.io/{name}/"
 
 
 def rename(owner: str, name: str, root: Path = ROOT) -> None:
-    """Have all links lead to the repository `owner`/`name`."""
-    changes = list(zip(links(*publisher(root)), links(owner, name), strict=True))
-    for path in (root / each for each in FILES):
-        text = path.read_text(encoding="utf-8")
-        for old, new in changes:
-            text = re.sub(rf"{re.escape(old)}(?![\w.-])", new, text)
-        path.write_text(text, encoding="utf-8")
+    """Point all links to the repository `owner`/`name`."""
+    repository = f"https://github.com/{owner}/{name}"
+    _replace(root / "pyproject.toml", REPOSITORY, f'Repository = "{repository}"')
+    site = address(root)
+    links = f"repository-code: {repository}\nurl: {site}\n" if site else ""
+    _replace(root / "CITATION.cff", r"(?m)(^repository-code: .*\nurl: .*\n)?(?=^keywords:)", links)
+    for file, (lang, live, binder) in READMES.items():
+        lesson = f"{lang}/01-failover.ipynb"
+        badges = (
+            f"[![{live}](docs/images/live.svg)]({site}live/lab/index.html?path={lesson})\n"
+            f"[![{binder}](https://mybinder.org/badge_logo.svg)]"
+            f"(https://mybinder.org/v2/gh/{owner}/{name}/main?urlpath=lab/tree/notebooks/{lesson})\n"
+        )
+        _replace(root / file, r"(?s)(?<=<!-- badges -->\n).*?(?=<!-- end badges -->)", badges if site else "")
+
+
+def _replace(path: Path, pattern: str, text: str) -> None:
+    path.write_text(re.sub(pattern, text, path.read_text(encoding="utf-8"), count=1), encoding="utf-8")
 
 
 def main(argv: list[str]) -> int:
-    """Rename the project as the one argument says; returns the exit status."""
+    """Set the address given on the command line, and return the exit status."""
     given = re.fullmatch(r"([A-Za-z0-9][\w.-]*)/([\w.-]+)", argv[0]) if len(argv) == 1 else None
-    if not given:
-        print("usage: python docs/publisher.py OWNER/NAME", file=sys.stderr)
+    if not given or given[1] == "OWNER":
+        print("Usage: python docs/publisher.py OWNER/NAME, for example alice/hasim", file=sys.stderr)
         return 64
     rename(given[1], given[2])
+    print(f"Updated {', '.join(FILES)}.")
     return 0
 
 

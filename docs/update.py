@@ -6,10 +6,11 @@ import argparse
 import re
 import runpy
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 
 from docs import examples
-from docs.generators import command_table, coverage, option_specs, settings, timelines
+from docs.generators import command_table, coverage, option_specs, readme, settings, timelines
 from scripts import ROOT
 
 PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md")), ROOT / "benchmarks" / "README.md"]
@@ -28,6 +29,8 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "tool-counts": coverage.render_tool_counts,
     "unsupported": coverage.render_unsupported,
     "timelines": timelines.render_timelines,
+    **{f"core-lessons-{lang}": partial(readme.render_lessons, True, lang) for lang in readme.READMES},
+    **{f"optional-lessons-{lang}": partial(readme.render_lessons, False, lang) for lang in readme.READMES},
 }
 """The functions that yield the lines of each generated section."""
 SECTION = re.compile(r"(?ms)^(<!-- generated: ([\w-]+) -->\n).*?^(<!-- end generated -->)")

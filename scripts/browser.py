@@ -143,14 +143,15 @@ def _serving(command: list[str], settings: Path, probe: str) -> Iterator[None]:
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
         try:
-            _wait_for(probe, server, settings / "server.log")
+            wait_for_server(probe, server, settings / "server.log")
             yield
         finally:
             server.terminate()
             server.wait(30)
 
 
-def _wait_for(address: str, server: "subprocess.Popen[bytes]", log: Path) -> None:
+def wait_for_server(address: str, server: "subprocess.Popen[bytes]", log: Path) -> None:
+    """Wait until the server responds, or raise RuntimeError with the end of its log."""
     end = time.monotonic() + 90
     while time.monotonic() < end:
         try:

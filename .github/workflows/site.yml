@@ -62,7 +62,7 @@ jobs:
       - id: pages
         uses: actions/deploy-pages@v4
 
-  # Once, in a repository that was never named: its README's links lead to itself from then on.
+  # Set the repository address on the first run, which adds the launch badges to the READMEs.
   name:
     runs-on: ubuntu-latest
     timeout-minutes: 5
@@ -75,5 +75,5 @@ jobs:
           python3 docs/publisher.py "$GITHUB_REPOSITORY"
           git config user.name "github-actions[bot]"
           git config user.email "github-actions[bot]@users.noreply.github.com"
-          git commit --all --message "All links lead to $GITHUB_REPOSITORY"
+          git commit --all --message "docs: set the repository address to $GITHUB_REPOSITORY"
           git push

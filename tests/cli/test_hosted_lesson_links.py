@@ -68,22 +68,18 @@ def test_what_cannot_be_part_of_a_link_is_refused(wrong: dict[str, str]) -> None
         build_launch_links(given["owner"], given["name"], given["branch"], LESSON, hub=given["hub"], site=given["site"])
 
 
-def test_whoever_publishes_is_said_once_and_all_links_follow(tmp_path: Path) -> None:
-    """As it is here, and after the project was given another owner and name, and another again."""
+def test_badges_appear_only_when_the_repository_address_is_set(tmp_path: Path) -> None:
     for name in publisher.FILES:
         shutil.copy(ROOT / name, tmp_path)
-    for given in (publisher.publisher(), ("Some-One", "my.hasim"), ("else", "my")):
+    for given in (("Some-One", "my.hasim"), ("else", "my"), PLACEHOLDER):
         publisher.rename(*given, tmp_path)
-        texts = [(tmp_path / name).read_text(encoding="utf-8") for name in publisher.FILES]
-        assert given == find_repository(texts[0]) == publisher.publisher(tmp_path)
-        meant = build_launch_links(*given, "main", "en/01-failover.ipynb")
-        assert f"[binder]: {meant.binder}\n" in texts[1]
-        assert f"[live]: {meant.lite}\n" in texts[1]
-        assert f"url: {build_pages_url(*given)}\n" in texts[2]
-    left = re.compile(rf"\b({'|'.join({*publisher.publisher(), 'Some-One', 'my.hasim'} - {'hasim'})})\b")
-    assert [] == [
-        line for text in texts for line in text.splitlines() if left.search(line) and "publisher.py" not in line
-    ]
+        project, citation, *readmes = ((tmp_path / name).read_text(encoding="utf-8") for name in publisher.FILES)
+        assert given == find_repository(project) == publisher.publisher(tmp_path)
+        is_set = given != PLACEHOLDER
+        assert re.findall(r"(?m)^url: (.*)", citation) == ([build_pages_url(*given)] if is_set else [])
+        for lang, readme in zip(("en", "ja"), readmes, strict=True):
+            links = build_launch_links(*given, "main", f"{lang}/01-failover.ipynb")
+            assert re.findall(r"\)\]\((http\S+)\)", readme) == ([links.lite, links.binder] if is_set else [])
     assert PLACEHOLDER == find_repository("no link here")
 
 

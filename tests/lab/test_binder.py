@@ -1,17 +1,20 @@
-"""The Binder image holds what hasim needs, pinned."""
+"""The Binder and container images have consistent pins and run the lessons."""
 
+import os
 import re
 import shutil
 import subprocess
 import sys
 import tomllib
 import zipfile
+from importlib.resources import files
 from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from hasim.cli.hosted_lesson_links import build_launch_links
 from scripts import browser
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -48,22 +51,61 @@ def test_the_image_can_be_described() -> None:
     assert "./binder/postBuild" in made.stdout + made.stderr
 
 
+def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
+    """Repeat repo2docker's steps in a virtual environment, and return the environment variables that activate it.
+
+    The base image's packages are installed from wheels at the versions in repo2docker's conda lock file.
+    """
+    conda = Path(str(files("repo2docker"))) / "buildpacks" / "conda"
+    version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
+    lock = (conda / f"environment.py-{version}-linux-64.lock").read_text(encoding="utf-8")
+    constraints = prefix.with_name("base-image.txt")
+    locked = re.findall(r"/([\w.-]+)-([\d.]+)-py[^-/]*\.(?:conda|tar)", lock)
+    constraints.write_text("".join(f"{name}=={number}\n" for name, number in locked), encoding="utf-8")
+    base = re.findall(r"(?m)^- ([\w-]+)==", (conda / f"environment.py-{version}.yml").read_text(encoding="utf-8"))
+    assert "notebook" in base
+    base = [name.removesuffix("-singleuser") for name in base]
+
+    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
+    environment |= {"PATH": f"{prefix / 'bin'}{os.pathsep}{os.environ['PATH']}", "VIRTUAL_ENV": str(prefix)}
+    uv = [sys.executable, "-m", "uv"]
+    target = ["--python", str(prefix)]
+    for command in (
+        [*uv, "venv", "--python", sys.executable, str(prefix)],
+        [*uv, "pip", "install", *target, "--constraint", str(constraints), "pip", *base],
+        [*uv, "pip", "install", *target, "--requirement", "binder/requirements.txt"],
+        ["bash", "binder/postBuild"],
+        ["python", "-m", "pip", "check"],
+    ):
+        done = subprocess.run(command, cwd=repository, env=environment, capture_output=True, text=True)
+        assert done.returncode == 0, done.stdout + done.stderr
+    return environment
+
+
 @pytest.mark.browser
-def test_the_link_opens_lesson_1_with_its_cluster_beside_it(page: Any, tmp_path: Path) -> None:
-    """JupyterLab on the repository's files, with the page's settings that the image has, at the path in the link."""
-    shutil.copytree(ROOT / "notebooks", tmp_path / "home" / "notebooks")
-    told = re.findall(
-        r"echo '(.*)' > \S*/page_config.json", (ROOT / "binder" / "postBuild").read_text(encoding="utf-8")
-    )
-    settings = tmp_path / "settings" / "labconfig" / "page_config.json"
-    settings.parent.mkdir(parents=True)
-    settings.write_text(told[0], encoding="utf-8")
-    (link,) = re.findall(r"(?m)^\[binder\]: (\S+)$", (ROOT / "README.md").read_text(encoding="utf-8"))
-    (path,) = parse_qs(urlsplit(link).query)["urlpath"]
-    with browser.serve_lab(tmp_path / "home", tmp_path / "settings") as server:
-        page.goto(f"{server.address}/{path}?token={server.token}")
+def test_binder_link_opens_a_running_cluster_in_the_image_environment(page: Any, tmp_path: Path) -> None:
+    pytest.importorskip("repo2docker")
+    pytest.importorskip("uv")
+    home = tmp_path / "home"
+    for name in ("hasim", "notebooks", "binder"):
+        shutil.copytree(ROOT / name, home / name, ignore=shutil.ignore_patterns("__pycache__", ".hasim"))
+    for name in ("LICENSE", "README.md", "hatch_build.py", "pyproject.toml"):
+        shutil.copy(ROOT / name, home)
+    environment = build_image_environment(tmp_path / "env", home) | {"HOME": str(home)}
+    port = browser.find_free_port()
+    command = ["jupyterlab", f"--port={port}", "--IdentityProvider.token=secret", "--allow-root", "--no-browser"]
+    (path,) = parse_qs(urlsplit(build_launch_links("o", "n", "main", "en/01-failover.ipynb").binder).query)["urlpath"]
+    with (tmp_path / "server.log").open("w") as log:
+        server = subprocess.Popen(["python", "-m", *command], cwd=home, env=environment, stdout=log, stderr=log)
+    try:
+        browser.wait_for_server(f"http://127.0.0.1:{port}/api/status", server, tmp_path / "server.log")
+        page.goto(f"http://127.0.0.1:{port}/{path}?token=secret")
         page.wait_for_selector("[data-hasim-stage] .hs-diagram", timeout=180_000)
         assert "node1" in page.inner_text(".hs-client")
+        page.wait_for_selector(browser.PLOT, timeout=180_000)
+    finally:
+        server.terminate()
+        server.wait(30)
 
 
 def container() -> list[tuple[str, str]]:

@@ -1,0 +1,53 @@
+"""The lesson tables and images of the READMEs. To update the images, run ``python -m docs.generators.readme``."""
+
+import re
+import shutil
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from hasim.course.navigation import format_lesson_table
+from scripts import ROOT, browser
+
+READMES = {"en": ROOT / "README.md", "ja": ROOT / "README.ja.md"}
+IMAGES = ROOT / "docs" / "images"
+
+
+def render_lessons(is_core: bool, lang: str) -> Iterator[str]:
+    """Yield the lines of the table of core or optional lessons."""
+    yield from format_lesson_table(is_core, lang).replace("](", f"](notebooks/{lang}/").splitlines()
+
+
+def save_example_plot(lang: str) -> None:
+    """Run the README's Python example and save its plot."""
+    (code,) = re.findall(r"(?ms)^```python\n(.*?)^```", READMES[lang].read_text(encoding="utf-8"))
+    namespace: dict[str, Any] = {}
+    exec(code, namespace)
+    namespace["session"].plot().savefig(IMAGES / f"example-{lang}.png", dpi=100)
+
+
+def save_screenshot(lang: str) -> None:
+    """Run lesson 1 in JupyterLab up to the failover and save a screenshot."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        shutil.copytree(ROOT / "notebooks", folder / "work")
+        with (
+            browser.serve_lab(folder / "work", folder / "settings") as server,
+            browser.open_page(folder / "chromium", 1440, 900) as page,
+        ):
+            page.emulate_media(reduced_motion="reduce")
+            browser.open_notebook(page, server, f"{lang}/01-failover.ipynb")
+            for cell in ("start", "kill-1", "kill-2"):
+                browser.run_cell(page, cell)
+            browser.run_cell(page, "kill-3").get_by_role("button", name="node2", exact=True).click()
+            page.wait_for_selector("[data-hasim-playing=false] .hs-node[data-node=node2] [data-key=httpd]")
+            page.wait_for_selector(browser.PLOT)
+            page.wait_for_timeout(3000)  # Let the plot and the fonts load.
+            page.screenshot(path=IMAGES / f"lesson-{lang}.png")
+
+
+if __name__ == "__main__":
+    for language in READMES:
+        save_example_plot(language)
+        save_screenshot(language)
