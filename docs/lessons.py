@@ -33,6 +33,7 @@ LIVE = {
     "ja": "このページは閲覧専用です。ボードの操作、予想、演習を行うには、"
     "`hasim lab {name} --lang ja` を実行してください。",
 }
+PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
 
 
 def names(lang: str = "en") -> list[str]:
@@ -51,7 +52,7 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
         place.mkdir(parents=True)
         listed = "\n".join(["```{toctree}", ":maxdepth: 1", "", *chosen, "```"])
         (place / "index.md").write_text(f"# {title}\n\n{listed}\n", encoding="utf-8")
-    jobs = [(folder / lang, lang, name, live) for name in chosen for lang in LANGUAGES]
+    jobs = [(folder / lang, lang, name, chosen, live) for name in chosen for lang in LANGUAGES]
     with ThreadPoolExecutor(PROCESSES) as pool:
         for _ in pool.map(lambda job: Lesson(*job).write(), jobs):
             pass
@@ -59,11 +60,12 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
 
 @dataclass
 class Lesson:
-    """A lesson in one language, which is run and written as a page to `folder`."""
+    """A lesson in one language, which is run and written as a page to `folder`. `chosen` lists all such pages."""
 
     folder: Path
     lang: str
     name: str
+    chosen: list[str]
     live: bool = False
 
     def write(self) -> None:
@@ -71,7 +73,12 @@ class Lesson:
         notebook = nbformat.read(NOTEBOOKS / self.lang / f"{self.name}.ipynb", as_version=4)
         self._run(notebook)
         text = "\n\n".join(part for part in self._page(notebook) if part.strip())
+        text = re.sub(r"\[([^\]]+)\]\(([\w-]+)\.ipynb\)", self._rewrite_link, text)
         (self.folder / f"{self.name}.md").write_text(text + "\n", encoding="utf-8")
+
+    def _rewrite_link(self, link: re.Match[str]) -> str:
+        """Link to a notebook's page, or keep only the text if the build leaves that notebook out."""
+        return f"[{link[1]}]({link[2]}.md)" if link[2] in self.chosen else link[1]
 
     def _run(self, notebook: Any) -> None:
         with tempfile.TemporaryDirectory() as folder:
@@ -92,7 +99,7 @@ class Lesson:
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
                 head, line, rest = cell.source.partition("\n")
-                yield cell.source.replace(".ipynb)", ".md)") if index else f"{head}\n\n{live}{line}{rest}"
+                yield cell.source if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
                 yield _code(cell.source)
                 yield from self._outputs(cell.outputs, notebook.metadata.get("widgets", {}))
@@ -109,6 +116,9 @@ class Lesson:
                 yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
             elif "<table" in data.get("text/html", "") or "hasim-result" in data.get("text/html", ""):
                 yield _raw(data["text/html"])
+            elif "image/png" in data:
+                source = f"data:image/png;base64,{data['image/png'].strip()}"
+                yield _raw(f'<p><img src="{source}" alt="{PLOT[self.lang]}"></p>')
             elif "text/plain" in data:
                 yield _fenced(data["text/plain"], "text")
 
