@@ -69,7 +69,7 @@ def test_untracked_and_dead_instances() -> None:
     session.run("node1", "pkill -9 httpd")
     ax = plot_placement(session)
     assert read_gids(ax, "dead") == {"httpd@node1"}
-    assert "httpd runs on node2; the cluster does not know" in str(ax.get_label())
+    assert "httpd runs on node2; the cluster has not detected" in str(ax.get_label())
 
 
 @pytest.mark.parametrize(

@@ -96,7 +96,7 @@ def test_client_result(start: Session) -> None:
     client = build_cluster_view(session).client
     assert client is not None
     assert (client.result, client.served) == ("connection refused", False)
-    assert "gets: connection refused (from node1)" in describe_placement(build_cluster_view(session), "en")
+    assert "203: connection refused (from node1)" in describe_placement(build_cluster_view(session), "en")
     assert build_cluster_view(Session("two-servers")).client is None
 
 
@@ -105,7 +105,9 @@ def test_partitions_are_numbered(session: Session) -> None:
     session.fault("cut", between=["node1", "node2"])
     session.settle()
     assert [node.partition for node in build_cluster_view(session).nodes] == [1, 2]
-    assert "partition 1 is node1; partition 2 is node2" in describe_placement(build_cluster_view(session), "en")
+    assert "partition 1 contains node1; partition 2 contains node2" in describe_placement(
+        build_cluster_view(session), "en"
+    )
 
 
 def test_stopping_resource_is_pending_not_dead() -> None:

@@ -10,7 +10,7 @@ from tests.views.animation.helpers import animate, check_invariants, run_and_set
 
 @pytest.mark.parametrize(
     ("lang", "words"),
-    [("en", "reset by the watchdog after losing quorum"), ("ja", "クォーラムを失ってウォッチドッグでリセットされ")],
+    [("en", "reset by the watchdog after losing quorum"), ("ja", "クォーラムを失ってセルフフェンシングし")],
 )
 def test_reset_after_lost_quorum(lang: str, words: str) -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")

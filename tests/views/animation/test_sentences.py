@@ -16,11 +16,11 @@ MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(10
     ("captions", "english", "japanese"),
     [
         ([], "", ""),
-        ([OFF, FENCED], "node1 lost power and was fenced.", "node1 の電源が切れ、フェンシングされました。"),
+        ([OFF, FENCED], "node1 lost power and was fenced.", "node1 が電源断で停止し、フェンシングされました。"),
         (
             [GATEWAY, OFF, FENCED],
             "The gateway gw went down, and node1 lost power and was fenced.",
-            "ゲートウェイ gw が停止し、node1 の電源が切れ、フェンシングされました。",
+            "ゲートウェイ gw が停止し、node1 が電源断で停止し、フェンシングされました。",
         ),
         ([FAILURE], "db failed on node1 (fail count 1 of 3).", "db が node1 で故障しました（フェイルカウント 1/3）。"),
         (
