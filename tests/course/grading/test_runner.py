@@ -79,7 +79,7 @@ def test_endless_sessions_of_one_learner_are_cut_short(tmp_path: Path, monkeypat
     for number in range(5):
         (tmp_path / "taro" / f"{number}.jsonl").write_text(session(), encoding="utf-8")
     remarks = class_of(tmp_path)["taro"].remarks
-    assert [remark.split()[1] for remark in remarks] == ["took"] * 3 + ["not"] * 2
+    assert [remark.split()[1] for remark in remarks] == ["used"] * 3 + ["not"] * 2
 
 
 def test_one_file_per_answer_scores_nothing(tmp_path: Path) -> None:
