@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 
 @pytest.mark.slow
@@ -16,7 +16,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert [] == [
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
-    assert "failed over to node2" in get_cell_output(notebook, "kill-broken")
+    assert "failed over to node2" in get_check_output(notebook, "kill-broken")
     assert "fail-count=1000000 " in get_cell_output(notebook, "after-broken")
     assert "httpd start on node1 could not be executed" in get_cell_output(notebook, "after-broken")
     assert "Syntax OK" in get_cell_output(notebook, "repair")

@@ -21,5 +21,5 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert "ERROR" not in get_cell_output(notebook, "device") + get_cell_output(notebook, "priority")
     race = re.findall(r"(?m)^\d+ +[\d.]+ +(node\d) +(fenc\w+)", get_check_output(notebook, "race"))
     assert race == [("node2", "fencing"), ("node1", "fencing"), ("node2", "fenced")]
-    assert "slow failed over to node1" in get_cell_output(notebook, "stop-fails")
-    assert "failed over to node2" in get_cell_output(notebook, "confirm")
+    assert "slow failed over to node1" in get_check_output(notebook, "stop-fails")
+    assert "failed over to node2" in get_check_output(notebook, "confirm")

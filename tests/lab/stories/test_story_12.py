@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 
 @pytest.mark.slow
@@ -17,7 +17,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert [] == [
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
-    assert "worker stopped on node1" in get_cell_output(notebook, "clone-max")
-    assert "vip failed over to node2" in get_cell_output(notebook, "crash")
+    assert "worker stopped on node1" in get_check_output(notebook, "clone-max")
+    assert "vip failed over to node2" in get_check_output(notebook, "crash")
     assert "data may be inconsistent" in get_cell_output(notebook, "reason")
-    assert "pg started on node1" in get_cell_output(notebook, "rejoin")
+    assert "pg started on node1" in get_check_output(notebook, "rejoin")
