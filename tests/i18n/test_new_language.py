@@ -135,7 +135,7 @@ def test_session_board_plots_and_command_line(tmp_path: Path) -> None:
     env = os.environ | {"PYTHONPATH": str(tmp_path), "HASIM_LESSONS": str(tmp_path / "lessons"), "MPLBACKEND": "agg"}
     result = subprocess.run([sys.executable, "-c", SCRIPT], cwd=tmp_path, env=env, capture_output=True, text=True)
     assert 0 == result.returncode, result.stderr
-    english = min((tmp_path / "notebooks" / "en").glob("*.ipynb"))
+    english = tmp_path / "notebooks" / "en" / "01-failover.ipynb"
     assert f"pl/{english.name}" == result.stdout.splitlines()[-1]
     assert english.read_bytes() == (tmp_path / "lessons" / "pl" / english.name).read_bytes()
 

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
@@ -45,7 +45,7 @@ esac
 
 
 def _build_setup(script: str) -> ExerciseSetup:
-    inputs = (
+    inputs: Inputs = (
         {"settle": True},
         *({"at": node, "write": AGENT, "text": script} for node in NODES),
         *({"at": node, "run": f"chmod +x {AGENT}"} for node in NODES),
