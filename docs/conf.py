@@ -27,4 +27,6 @@ myst_enable_extensions = ["colon_fence"]
 default_role = "literal"  # in docstrings, `name` is code
 autodoc_member_order = "bysource"
 autodoc_typehints = "description"
-autodoc_default_options = {"members": True, "show-inheritance": False}
+autodoc_typehints_description_target = "documented"
+autodoc_default_options = {"members": True}
+napoleon_use_ivar = True

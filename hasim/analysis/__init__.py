@@ -1,4 +1,4 @@
-"""Find the faults that take a cluster down, by simulating them.
+"""Simulate faults to find those that cause an outage.
 
 `OutageSearch` is the engine of ``hasim check``. The subpackage `config_diff` compares two configurations.
 """

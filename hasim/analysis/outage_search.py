@@ -226,7 +226,7 @@ class OutageSearch:
         return result
 
     def list_import_gaps(self, lang: str = "en") -> list[str]:
-        """Describe in the language `lang` why the simulated cluster may not stand for the imported one."""
+        """Describe in the language `lang` why the simulated cluster may differ from the imported one."""
         lost = self.session.header.get(INCOMPLETE_KEY) or []
         gaps = [translate("check.gap.import", lang, reason=reason) for reason in lost]
         # A command in the session may have added a setting after the import.

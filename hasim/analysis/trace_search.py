@@ -25,7 +25,7 @@ class FaultTrace:
         The events in order.
     outcomes : tuple of ServiceOutcome
         The resulting outages.
-    inputs : tuple of tuple of Input
+    inputs : tuple of tuple of SessionInput
         For each event, the session inputs that reproduce it.
     """
 

@@ -43,7 +43,7 @@ class Explanation:
     primitive : str
         Configured id of the explained primitive; empty for a node.
     nodes : tuple of str
-        The nodes on which the cluster believes the primitive to run.
+        The nodes on which the cluster reports the primitive as running.
     actual_state : str
         A sentence about facts that the cluster does not know, or "".
     warnings : tuple of str
@@ -128,12 +128,12 @@ class Explanation:
         return replace(self, fields={**self.fields, "reason": reason})
 
     def with_actual_nodes(self, nodes: Sequence[str]) -> Explanation:
-        """Return a copy that mentions where the resource really runs, if the cluster believes otherwise.
+        """Return a copy that mentions where the resource actually runs, if the cluster reports otherwise.
 
         Parameters
         ----------
         nodes : sequence of str
-            The nodes on which it really runs.
+            The nodes on which it actually runs.
 
         Returns
         -------

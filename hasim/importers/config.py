@@ -180,7 +180,7 @@ class ImportedConfig:
         )
 
     def list_warnings(self, lang: str = "en", *, runs: bool = True) -> list[str]:
-        """Summarize the notes without which an analysis could mislead.
+        """Summarize the notes that affect how an analysis should be interpreted.
 
         Parameters
         ----------

@@ -36,7 +36,7 @@ class SchedulerForecast:
     ----------
     before, after : mapping
         For each primitive, its role by node, such as ``{"vip": {"node1": "Started"}}``.
-    summary : Summary
+    summary : TransitionSummary
         The scheduled actions; `actions` has them as text.
     cib : hasim.cib.Cib
         The CIB after the transition.

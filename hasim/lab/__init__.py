@@ -10,7 +10,7 @@
 `open_sandbox`   show bare servers for following a tutorial
 `start_lesson`   show the initial cluster of a lesson
 `show_progress`  show which lessons the learner has completed
-`demo`           show the prepared lecture of a lesson
+`demo`           show the demo of a lesson
 `exercise`       show an exercise with its own cluster, goals and hints
 `practice`       show the exercise that is due for review
 `short_test`     show the test that is taken before and after the course

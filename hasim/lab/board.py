@@ -39,7 +39,7 @@ class Board:
         another folder, or False for nowhere. By default the environment variable ``HASIM_AUTOSAVE`` decides; if it is
         unset, sessions are saved in notebooks but not in Voila.
     script : iterable of dict, str or Path, optional
-        A lecture to step through: session inputs with optional ``note`` and ``hide`` keys, or the path of a session
+        A demo to step through: session inputs with optional ``note`` and ``hide`` keys, or the path of a session
         file.
     title : str, optional
         The label of the Board's tab. Defaults to the name of the variable that holds the session.

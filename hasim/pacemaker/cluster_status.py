@@ -32,10 +32,22 @@ Table = dict[str, dict[str, str]]
 class ClusterStatus:
     """The state of the cluster according to one node's copy of the CIB.
 
-    ``nodes`` maps names to "online", "offline", "standby", "maintenance", "unclean" or "pending". ``resources`` maps
-    primitives to their roles by node, ``failcounts`` to their fail counts by node (INFINITY is 1000000, zeros are left
-    out). ``attributes`` maps nodes to their transient attributes, without those about failures. ``changing`` has each
-    (primitive, node) with an operation in progress, for which status tools print "Stopping" or the like.
+    Attributes
+    ----------
+    dc : str or None
+        The name of the Designated Controller.
+    quorate : bool
+        Whether the partition has quorum.
+    nodes : dict
+        The state of each node: "online", "offline", "standby", "maintenance", "unclean", or "pending".
+    resources : dict
+        For each primitive, its role on each node.
+    failcounts : dict
+        For each primitive, its nonzero fail counts by node. INFINITY is 1000000.
+    attributes : dict
+        For each node, its transient attributes, except those that record failures.
+    changing : frozenset
+        The (primitive, node) pairs that have an operation in progress.
     """
 
     dc: str | None

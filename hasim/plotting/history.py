@@ -54,7 +54,7 @@ def suggest_size(source: Session | Timeline) -> tuple[float, float]:
 def plot_history(
     source: Session | Timeline, *, ax: Axes | None = None, lang: str | None = None, legend: bool = True
 ) -> Axes:
-    """Plot where each primitive really ran over time.
+    """Plot where each primitive actually ran over time.
 
     Bars have the color of their node, and the current placement is written after the last bar. A bar is gray for a
     clone on several nodes, and red for any other resource that is active more than once. If the rows do not fit,

@@ -71,8 +71,8 @@ def plot_placement(
 ) -> Axes:
     """Plot the nodes and the resources on them.
 
-    A line connects each node to the resources that really run on it: the edges of ``Session.placement_graph()``.
-    The plot also shows fail counts, bans and instances that the cluster wrongly believes to be running. Scissors
+    A line connects each node to the resources that actually run on it: the edges of ``Session.placement_graph()``.
+    The plot also shows fail counts, bans and instances that the cluster incorrectly reports as running. Scissors
     mark the hosts that a node cannot reach. If the Axes is too small, the plot says how much it omits.
 
     Parameters

@@ -122,12 +122,12 @@ class Session(VerbMixin):
     ----------
     scenario : {"tutorial", "two-servers", "bare", "own"}, default "tutorial"
         The initial state: a running web cluster, a running cluster without resources, servers without cluster
-        software, or machines built to fit `get_node_cib` (see `from_config`).
+        software, or machines built to fit `cib` (see `from_config`).
     dialect : {"1.1", "2.1", "3.0"}, optional
         Pacemaker version whose syntax and output the tools use. It does not affect scheduling. By default, the
         version that `os` ships, or "2.1".
     nodes : list of str, optional
-        Names of 1 to 16 cluster nodes. By default, those in `get_node_cib`, or node1 and node2.
+        Names of 1 to 16 cluster nodes. By default, those in `cib`, or node1 and node2.
     remotes : list of str, optional
         Additional machines that can become Pacemaker Remote nodes.
     cib : str, optional
@@ -576,7 +576,7 @@ class Session(VerbMixin):
         return build_transition_graph(self, number)
 
     def placement_graph(self) -> nx.DiGraph[str]:
-        """Return a graph with an edge from each primitive to each node on which it really runs.
+        """Return a graph with an edge from each primitive to each node on which it actually runs.
 
         Returns
         -------
@@ -588,7 +588,7 @@ class Session(VerbMixin):
               ``node_type`` ("member", "remote" or "guest").
             * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
               limit) and ``fail_counts`` (by node).
-            * Edges have ``role`` (None if the cluster knows of none), ``fail_count`` and ``state``: "running",
+            * Edges have ``role`` (None if unknown to the cluster), ``fail_count`` and ``state``: "running",
               "duplicate", "untracked" (unknown to the cluster), "pending", "failed" or "blocked".
 
         Examples
@@ -1115,7 +1115,7 @@ class Session(VerbMixin):
         text : str
             The output of `dumps`.
         progress : callable, optional
-            Called after each input with the number of inputs played and their total.
+            Called after each input with the number of inputs replayed and their total.
 
         Returns
         -------
@@ -1127,7 +1127,7 @@ class Session(VerbMixin):
         SessionError
             If the text is not a session file.
         ReplayError
-            If an input is invalid or exceeds the limit. Its ``partial_session`` is the session up to there.
+            If an input is invalid or exceeds the limit. Its ``partial_session`` contains the inputs before it.
 
         Examples
         --------
@@ -1156,7 +1156,7 @@ class Session(VerbMixin):
     def mask_secrets(self) -> Session:
         """Return an equivalent session without the passwords that were typed into it.
 
-        Links, reports and films are made from this session. Passwords are recognized by their context, such as
+        Links, reports, and animations are created from this session. Passwords are recognized by their context, such as
         ``password=X``, ``mysql -pX`` or ``user/X@db``. A replay verifies that every input has the same exit status,
         events and placement.
 
@@ -1343,14 +1343,14 @@ class Session(VerbMixin):
         return build_frame(rows, {"time": float, "node": str, "kind": str, "text": str})
 
     def placement(self) -> pd.DataFrame:
-        """Return where each primitive really ran, regardless of what the cluster believed.
+        """Return where each primitive actually ran, regardless of what the cluster reported.
 
         Returns
         -------
         pandas.DataFrame
             One row per period, ordered by start. The columns are ``resource``, ``node``, ``role`` ("Started",
             "Promoted" or "Unpromoted"), ``start`` and ``end`` (float, simulated seconds). ``end`` is NaN while the
-            resource still runs, so those rows equal `find_running`.
+            resource still runs, so those rows match `running`.
 
         Examples
         --------

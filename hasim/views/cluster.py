@@ -79,7 +79,7 @@ class ResourceView:
     banned : mapping of str to str
         The id of the location constraint that bans the primitive or one of its parents.
     running : tuple of str
-        The nodes on which it really runs, as in ``Session.running()``.
+        The nodes on which it actually runs, as in ``Session.running()``.
     dead, blocked, failed : frozenset of str
         The nodes on which it has died undetected, cannot be recovered, or awaits recovery.
     pending : mapping of str to str

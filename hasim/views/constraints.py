@@ -43,7 +43,7 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
 
         Edges have the constraint's ``id`` and a ``kind``, which determines the direction and the other attributes:
 
-        * location, resource to node: ``score``, ``format_rule`` (crmsh syntax), ``role``, ``resource_discovery``.
+        * location, resource to node: ``score``, ``rule`` (crmsh syntax), ``role``, ``resource_discovery``.
         * colocation, dependent to primary: ``score``, ``rsc_role``, ``with_rsc_role``, ``node_attribute``.
         * order, first to then: ``order_kind``, ``first_action``, ``then_action``, ``symmetrical``, ``require_all``.
         * ticket, resource to ticket: ``role``, ``loss_policy``.

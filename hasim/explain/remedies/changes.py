@@ -94,7 +94,7 @@ class RemedyChange:
         Returns
         -------
         str
-            A sentence without a full stop.
+            A sentence without a final period.
         """
         return translate(f"change.{self.key}", lang, **self.fields)
 

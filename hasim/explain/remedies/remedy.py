@@ -72,11 +72,11 @@ class Remedy:
 
     @property
     def cost(self) -> tuple[bool, int, int, int]:
-        """A sort key: whether there is a risk, the numbers of changes and effects, and the total rank."""
+        """A sort key that consists of the risk, the number of changes, the number of effects, and the total rank."""
         return bool(self.risk), len(self.changes), len(self.effects), sum(change.rank for change in self.changes)
 
     def describe(self, lang: str) -> str:
-        """Return the changes and their risk as a sentence without a full stop, in the language `lang`."""
+        """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
         text = translate("check.then", lang).join(change.describe(lang) for change in self.changes)
         return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
 

@@ -202,7 +202,7 @@ _PACKAGED = frozenset(
 
 
 def register_agent(*names: str) -> Callable[[type[ResourceAgent]], type[ResourceAgent]]:
-    """Register a class under names such as ``ocf:heartbeat:apache``; ``systemd:*`` means that whole standard."""
+    """Register a class under names such as ``ocf:heartbeat:apache``; ``systemd:*`` covers a whole resource class."""
 
     def register(kind: type[ResourceAgent]) -> type[ResourceAgent]:
         for name in names:
@@ -218,12 +218,12 @@ def format_agent_name(agent_class: str, provider: str, type_: str) -> str:
 
 
 def list_agents() -> Mapping[str, ResourceAgent]:
-    """Return all agents by name whose modules are loaded; ``systemd:*`` means all agents of that standard."""
+    """Return the loaded agents by name. A name such as ``systemd:*`` stands for a whole resource class."""
     return dict(_agents)
 
 
 def is_stub(name: str, stub_agents: Collection[str] = ()) -> bool:
-    """Return whether a stub acts for an agent: it is packaged but has no model, or it is in ``stub_agents``.
+    """Return whether an agent is replaced by a stub because it has no model or is in ``stub_agents``.
 
     Examples
     --------
@@ -262,5 +262,5 @@ def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[st
 
 
 def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
-    """Return whether a resource really runs on a machine; false if the machine is off."""
+    """Return whether a resource is running on a machine, or False if the machine is off."""
     return machine.on and resolve_agent(machine, kind, parameters).is_running(machine, parameters)

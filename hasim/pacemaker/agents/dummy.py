@@ -119,7 +119,7 @@ class Dummy(ResourceAgent):
 
 @register_agent("ocf:heartbeat:Dummy")
 class HeartbeatDummy(Dummy):
-    """ocf:heartbeat:Dummy: a state file, elsewhere than that of the other Dummy."""
+    """ocf:heartbeat:Dummy: a state file, in a different location from that of the Pacemaker Dummy agent."""
 
     directory = "/run/resource-agents"
     drops_instance_number = False

@@ -39,7 +39,7 @@ def fail_mount(device: str, directory: str) -> ActionResult:
 
 @register_agent("ocf:heartbeat:Filesystem")
 class Filesystem(ResourceAgent):
-    """ocf:heartbeat:Filesystem: a mount. In a split brain, two machines can write to the same disk."""
+    """ocf:heartbeat:Filesystem: a mounted file system. In a split brain, two nodes can write to the same disk."""
 
     fits_any_server = False
     parameters = (

@@ -17,7 +17,7 @@ ACTION, STATUS = 150, 30
 
 @register_agent("lsb:*")
 class InitScript(ResourceAgent):
-    """A script in /etc/init.d; it has no parameters and must be executable."""
+    """An executable init script in /etc/init.d, without parameters."""
 
     def _daemon(self, machine: Machine, script: str) -> list[int]:
         return [p.pid for p in machine.processes.find_by_name(script) if p.data.get("script") == script]

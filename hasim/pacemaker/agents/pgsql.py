@@ -24,7 +24,7 @@ BEST, STREAMING, NEVER = "1000", "100", "-INFINITY"
 
 @register_agent("ocf:heartbeat:pgsql")
 class Pgsql(ResourceAgent):
-    """ocf:heartbeat:pgsql: one server (rep_mode none), or replication (async, sync)."""
+    """ocf:heartbeat:pgsql: PostgreSQL, either standalone or with synchronous or asynchronous replication."""
 
     fits_any_server = False
     wide = True

@@ -23,7 +23,7 @@ next one has; of a node whose server does not follow."""
 
 @register_agent("ocf:heartbeat:pgsqlms")
 class Pgsqlms(ResourceAgent):
-    """ocf:heartbeat:pgsqlms: PAF. Standbys follow the address in primary_conninfo; how far they lag is not seen."""
+    """ocf:heartbeat:pgsqlms: PostgreSQL Automatic Failover (PAF). Replication lag is not simulated."""
 
     fits_any_server = False
     has_metadata = False

@@ -18,7 +18,7 @@ _SECONDS = re.compile(r"[0-9]{1,12}(\.[0-9]*)?|\.[0-9]+")
 
 @register_agent("ocf:heartbeat:anything")
 class AnythingAgent(ResourceAgent):
-    """ocf:heartbeat:anything: a program that is put into the background and watched by its process id."""
+    """ocf:heartbeat:anything: a background program that is monitored by its process ID."""
 
     fits_any_server = False
     parameters: tuple[str, ...] = (
@@ -87,7 +87,7 @@ class StateFileAgent(ResourceAgent):
 
 @register_agent("ocf:heartbeat:MailTo")
 class MailTo(StateFileAgent):
-    """ocf:heartbeat:MailTo: a mail whenever it starts or stops. The mail is a line in the system's log."""
+    """ocf:heartbeat:MailTo: an email on each start and stop, simulated as a line in the system log."""
 
     file_name = "MailTo_{resource}"
     parameters = ("email", "subject")

@@ -16,7 +16,7 @@ UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 
 @register_agent("ocf:pacemaker:Stateful")
 class Stateful(ResourceAgent):
-    """ocf:pacemaker:Stateful: its promotion score is 10 where it is promoted and 5 elsewhere."""
+    """ocf:pacemaker:Stateful: a promotable test resource. Its promotion score is 10 when promoted and 5 otherwise."""
 
     parameters = ("state", "envfile", "notify_delay")
     reloadable = frozenset({"envfile", "notify_delay"})

@@ -199,7 +199,7 @@ class StubAgent(ResourceAgent):
 
 @register_agent("ocf:heartbeat:docker", "ocf:heartbeat:podman", "ocf:heartbeat:rkt")
 class ContainerAgent(StubAgent):
-    """A container of a bundle: a small machine with the files of its host and Pacemaker Remote."""
+    """A bundle's container, which has its host's files and runs Pacemaker Remote."""
 
     fits_any_server = False
     parameters = ("image", "run_opts", "run_cmd", "mount_points", "monitor_cmd", "allow_pull", "force_kill", "reuse")

@@ -23,7 +23,7 @@ def resolve_unit(machine: Machine, name: str) -> str:
 
 @register_agent("systemd:*", "service:*")
 class SystemdUnit(ResourceAgent):
-    """A unit; it has no parameters."""
+    """A systemd unit, without parameters."""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the unit is active."""

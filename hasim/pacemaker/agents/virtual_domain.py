@@ -20,7 +20,7 @@ RESERVE = 5000
 
 @register_agent("ocf:heartbeat:VirtualDomain")
 class VirtualDomain(ResourceAgent):
-    """A virtual machine, which migrates alive if allow-migrate is set. With remote-node it is a node of the cluster."""
+    """A virtual machine, with live migration (allow-migrate) and guest nodes (remote-node)."""
 
     fits_any_server = False
     parameters = ("config", "hypervisor", "force_stop", "migration_transport")

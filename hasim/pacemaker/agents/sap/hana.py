@@ -97,7 +97,7 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
 
 @register_agent("ocf:suse:SAPHana", "ocf:heartbeat:SAPHana")
 class SapHana(HanaAgent):
-    """ocf:suse:SAPHana: a database, its replica, and the takeover; how long it loads is not seen."""
+    """ocf:suse:SAPHana: a replicated database with takeover. Load time is not simulated."""
 
     parameters = (
         "SID", "InstanceNumber", "PREFER_SITE_TAKEOVER", "DUPLICATE_PRIMARY_TIMEOUT", "AUTOMATED_REGISTER",

@@ -77,7 +77,7 @@ class SapAgent(ResourceAgent):
 
 @register_agent("ocf:heartbeat:SAPInstance")
 class SapInstance(SapAgent):
-    """ocf:heartbeat:SAPInstance: an instance that counts as installed everywhere; whether locks survive is not seen."""
+    """ocf:heartbeat:SAPInstance: an SAP instance that is installed on every node. Locks are not simulated."""
 
     program = "sapstart"
     parameters = ("InstanceName", "START_PROFILE", "AUTOMATIC_RECOVER", "IS_ERS", "MINIMAL_PROBE")
@@ -106,7 +106,7 @@ class SapInstance(SapAgent):
 
 @register_agent("ocf:suse:SAPStartSrv")
 class SapStartSrv(SapAgent):
-    """ocf:suse:SAPStartSrv: the start service of an instance, for file systems that all nodes have mounted."""
+    """ocf:suse:SAPStartSrv: the start service of an SAP instance whose file systems are mounted on all nodes."""
 
     has_metadata = False
     program = "sapstartsrv"

@@ -19,7 +19,7 @@ DLM, LOCKD = "dlm_controld", "lvmlockd"
 
 @register_agent("ocf:pacemaker:controld")
 class Controld(ResourceAgent):
-    """ocf:pacemaker:controld: the distributed lock manager. It needs fencing; that it waits for it is not seen here."""
+    """ocf:pacemaker:controld: the distributed lock manager. It requires fencing, but does not wait for it."""
 
     fits_any_server = False
     parameters = ("args", "daemon", "allow_stonith_disabled")
@@ -67,7 +67,7 @@ class Controld(ResourceAgent):
 
 @register_agent("ocf:heartbeat:lvmlockd")
 class Lvmlockd(ResourceAgent):
-    """ocf:heartbeat:lvmlockd: locks for volume groups that all nodes use. It turns itself on in lvm.conf."""
+    """ocf:heartbeat:lvmlockd: the lock daemon for shared volume groups. The agent enables it in lvm.conf."""
 
     fits_any_server = False
     parameters = ("pidfile", "socket_path", "syslog_priority", "adopt")

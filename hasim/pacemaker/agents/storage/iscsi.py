@@ -40,7 +40,7 @@ class IscsiAgent(ResourceAgent):
 
 @register_agent("ocf:heartbeat:iSCSITarget")
 class IscsiTarget(IscsiAgent):
-    """ocf:heartbeat:iSCSITarget: a name under which devices are exported."""
+    """ocf:heartbeat:iSCSITarget: an iSCSI target that exports devices."""
 
     parameters = ("implementation", "iqn", "portals", "allowed_initiators")
     required = ("iqn",)
@@ -71,7 +71,7 @@ class IscsiTarget(IscsiAgent):
 
 @register_agent("ocf:heartbeat:iSCSILogicalUnit")
 class IscsiLogicalUnit(IscsiAgent):
-    """ocf:heartbeat:iSCSILogicalUnit: a device that a target exports; it has to be there, and so has the target."""
+    """ocf:heartbeat:iSCSILogicalUnit: a device that an iSCSI target exports. Both must already exist."""
 
     parameters = ("implementation", "target_iqn", "lun", "path")
     required = ("target_iqn", "lun", "path")

@@ -31,7 +31,7 @@ def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
 
 @register_agent("ocf:heartbeat:LVM-activate")
 class LvmActivate(ResourceAgent):
-    """ocf:heartbeat:LVM-activate: the volumes of a group, for one machine (system_id, tagging) or all (lvmlockd)."""
+    """A volume group that is active on one node (system_id, tagging) or on all (lvmlockd)."""
 
     fits_any_server = False
     parameters = ("vgname", "lvname", "vg_access_mode", "activation_mode", "tag", "partial_activation")

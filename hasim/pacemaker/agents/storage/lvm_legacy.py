@@ -31,7 +31,7 @@ def _deactivate(call: AgentCall, group: VolumeGroup) -> bool:
 
 @register_agent("ocf:heartbeat:LVM")
 class Lvm(ResourceAgent):
-    """ocf:heartbeat:LVM: the volumes of a group, which a tag reserves for one machine if `exclusive` is set."""
+    """ocf:heartbeat:LVM: a volume group. With `exclusive`, a tag reserves it for one node."""
 
     fits_any_server = False
     parameters = ("volgrpname", "exclusive", "tag", "partial_activation")

@@ -23,7 +23,7 @@ HELPERS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
 
 @register_agent("ocf:heartbeat:nfsserver")
 class NfsServer(ResourceAgent):
-    """ocf:heartbeat:nfsserver: the server's units, with its state on the shared file system (nfs_shared_infodir)."""
+    """ocf:heartbeat:nfsserver: the NFS server, which keeps its state on shared storage (nfs_shared_infodir)."""
 
     fits_any_server = False
     parameters = (
@@ -95,7 +95,7 @@ class NfsServer(ResourceAgent):
 
 @register_agent("ocf:heartbeat:exportfs")
 class Exportfs(StateFileAgent):
-    """ocf:heartbeat:exportfs: directories that the NFS server exports to some clients."""
+    """ocf:heartbeat:exportfs: directories that the NFS server exports to the specified clients."""
 
     fits_any_server = False
     parameters = (
@@ -173,7 +173,7 @@ class Exportfs(StateFileAgent):
 
 @register_agent("ocf:heartbeat:nfsnotify")
 class Nfsnotify(StateFileAgent):
-    """ocf:heartbeat:nfsnotify: asks NFSv3 clients to reclaim their locks, which is only logged here."""
+    """ocf:heartbeat:nfsnotify: a request to NFSv3 clients to reclaim their locks, simulated as a log message."""
 
     fits_any_server = False
     parameters = ("source_host", "notify_args")
