@@ -151,7 +151,7 @@ def write(line: str, cell: str) -> None:
     >>> session = Session("tutorial")
     >>> _ = use(session)
     >>> write("node1 /etc/motd", "Hello")
-    node1: /etc/motd saved, 1 line
+    node1: saved /etc/motd (1 line)
     >>> session.run("node1", "cat /etc/motd").stdout
     'Hello'
     """
