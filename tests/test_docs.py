@@ -74,6 +74,8 @@ def list_public_names() -> list[str]:
 def test_api_page_documents_every_public_name() -> None:
     page = (DOCS / "reference" / "api.md").read_text(encoding="utf-8")
     listed = set(re.findall(r"(?m)^\.\. auto\w+:: (\S+)$", page))
+    modules = [import_module(f"hasim.{module}") for module in PUBLIC_MODULES]
+    assert [name for module in modules for name in module.__all__ if name not in dir(module)] == []  # autodoc uses dir
     assert [name for name in list_public_names() if not {name, name.rpartition(".")[0]} & listed] == []
 
 
@@ -88,7 +90,7 @@ def test_gallery_shows_every_plot() -> None:
 
 def test_glossary_is_sorted_and_bilingual() -> None:
     page = (DOCS / "reference" / "glossary.md").read_text(encoding="utf-8")
-    entries = re.findall(r"(?m)^## (.+) / (.+)\n\n(.+\.)\n\n(.+。)$", page)
+    entries = re.findall(r"(?m)^## (.+?)(?: / (.+))?\n\n(.+\.)\n\n(.+。)$", page)
     assert len(entries) == page.count("\n## ") >= 60
     terms = [entry[0].lower() for entry in entries]
     assert terms == sorted(set(terms))
@@ -188,6 +190,7 @@ def test_every_module_that_is_named_is_there(page: Path) -> None:
     """A module may be named relative to the project root, to the package, or by its file name alone."""
     folders = ("hasim", "tests", "notebooks", "docs", "benchmarks", "binder", "scripts")
     known = [path.as_posix() for folder in folders for path in (ROOT / folder).rglob("*.py")]
+    known += re.findall(r"(?m)^(?:<!-- file:|%%writefile) (\S+)", page.read_text(encoding="utf-8"))
     named = re.findall(r"`((?:[a-z_]+/)*[a-z_]+\.py)`", page.read_text(encoding="utf-8"))
     assert [name for name in named if not any(path == name or path.endswith(f"/{name}") for path in known)] == []
 

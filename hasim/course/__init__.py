@@ -49,6 +49,11 @@ __all__ = [
 ]
 
 
+def __dir__() -> list[str]:
+    """Include the lazily imported names, for tab completion and the API reference."""
+    return sorted({*globals(), *__all__})
+
+
 def __getattr__(name: str) -> Any:
     """Import the registry and the grader on first use, because a Board starts without them."""
     if name in ("get_exercise", "load_exercises"):
