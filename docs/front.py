@@ -31,7 +31,7 @@ DESCRIPTION = {
     "en": "Learn Pacemaker and Corosync in your browser. Run real commands on a simulated high-availability cluster "
     f"in {len(LESSONS)} interactive lessons.",
     "ja": "Pacemaker と Corosync をブラウザで学べる教材です。"
-    f"全 {len(LESSONS)} レッスンで、シミュレートされた高可用性クラスタを実際のコマンドで操作します。",
+    f"全 {len(LESSONS)} レッスンを通じて、シミュレートされた高可用性クラスタを実際のコマンドで操作します。",
 }
 """The summary that search engines show."""
 

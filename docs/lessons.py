@@ -30,7 +30,7 @@ TIMEOUT = 300
 LIVE = {
     "en": "This is a read-only copy of the lesson. To use the Board, make predictions, and solve the exercises, "
     "run `hasim lab {name}`.",
-    "ja": "このページは閲覧専用です。ボードの操作、予想、演習を行うには、"
+    "ja": "このページは閲覧専用です。ボードを操作したり、予想や演習に取り組んだりするには、"
     "`hasim lab {name} --lang ja` を実行してください。",
 }
 PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
