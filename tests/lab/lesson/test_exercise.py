@@ -19,7 +19,7 @@ def page(panel: ExercisePanel) -> str:
     return str(panel._page.value)
 
 
-@pytest.mark.parametrize(("lang", "hint"), [("en", "has to"), ("ja", "教える")])
+@pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
 def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
     assert "" == page(panel)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, get_cell_output
+from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で稼働しています"}
 NOWHERE = {"en": "httpd is not running on any node", "ja": "httpd はどのノードでも稼働していません"}
@@ -22,9 +22,9 @@ def test_output_matches_text(lang: str, lessons: LessonRunner) -> None:
     assert get_cell_output(notebook, "mon-both").count("fail-count=3 ") == 2
     assert "Started node2" in get_cell_output(notebook, "mon-both")
     assert FAIL_COUNT[lang] in get_cell_output(notebook, "cleanup-node2")
-    assert STARTED[lang] in get_cell_output(notebook, "cleanup-node2")
+    assert STARTED[lang] in get_check_output(notebook, "cleanup-node2")
     assert on_node2 in get_cell_output(notebook, "move")
     assert "cli-ban-web-on-node2" in get_cell_output(notebook, "move-force")
     assert STAYS_DOWN[lang] in get_cell_output(notebook, "trap-3")
     assert "cli-ban-web-on-node2 web role=Started -inf: node2" in get_cell_output(notebook, "show")
-    assert STARTED[lang] in get_cell_output(notebook, "unmove")
+    assert STARTED[lang] in get_check_output(notebook, "unmove")
