@@ -40,7 +40,7 @@ def crm_failcount(context: ProgramContext, parsed: ParsedArgs) -> int:
     delete = "delete" in parsed or parsed.get("update") == "0"
     if "update" in parsed and parsed.get("update") != "0":
         context.err("warning: ignoring deprecated option '-v' with nonzero value\n")
-    node = parsed.get("node") or (context.node if context.dialect.has_early_options else "")
+    node = parsed.get("node") or context.node
     error = _report_usage_error(parsed, node, delete)
     if error:
         context.out(TOOL.usage)

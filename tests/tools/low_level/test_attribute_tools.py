@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from hasim import Session
 from hasim.cib import Dialect
 from tests.tools.low_level.harness import NOW, compare_with_real, run, tutorial_cib
 
@@ -94,6 +95,12 @@ def test_failcount_sums_operations_and_caps_at_infinity() -> None:
 def test_failcount_matches_whole_names_and_intervals(options: str, count: int) -> None:
     cib = tutorial_cib(failures=2, failed_at=NOW - 60)
     assert run(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
+
+
+def test_failcount_defaults_to_the_local_node() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    assert [session.run(node, "crm_failcount -q -G -r httpd").stdout for node in session.nodes] == ["1\n", "0\n"]
 
 
 def test_missing_attribute_message_per_dialect() -> None:
