@@ -102,5 +102,5 @@ class LoadReport:
 
 def middle(learner: SimulatedLearner) -> int:
     """The index of the first cell after the one that shows the Board: nothing has been broken yet."""
-    boards = [number for number, (_, source) in enumerate(learner.cells) if source.split()[-1:] == ["board"]]
+    boards = [number for number, (_, source) in enumerate(learner.cells) if "start_lesson(" in source]
     return boards[0] + 1
