@@ -58,7 +58,7 @@ QUESTIONS = (
             "No resources start in a new cluster",
             (
                 "Fencing is enabled by default, and Pacemaker starts no resources until a fence device is configured. "
-                "Configure one. In a test cluster only, you can set `stonith-enabled=false` instead."
+                "Add a fence device or, if this is only a test cluster, set `stonith-enabled=false`."
             ),
         ),
         (
@@ -79,8 +79,8 @@ QUESTIONS = (
             "Resources do not fail over after a node fails",
             (
                 "Pacemaker must fence the failed node before it starts the node's resources elsewhere. In this "
-                "example, fencing fails because the node name is misspelled. Correct `pcmk_host_list` or "
-                "`pcmk_host_map` of the fence device."
+                "example, fencing fails because the node name is misspelled. Correct the fence device's "
+                "`pcmk_host_list` or `pcmk_host_map` parameter."
             ),
         ),
         (
@@ -219,7 +219,7 @@ QUESTIONS = (
             "Two nodes try to fence each other",
             (
                 "After a network partition, each node of a two-node cluster tries to fence the other. Set "
-                "`pcmk_delay_base` on the device that fences the node that should survive."
+                "`pcmk_delay_base` on the fence device that targets the node you want to survive."
             ),
         ),
         (
@@ -329,8 +329,8 @@ QUESTIONS = (
         (
             "No instance of a promotable clone is promoted",
             (
-                "In this example, `target-role=Unpromoted` prevents promotion. Remove the meta-attribute. If it is not "
-                "set, check the promotion scores and the constraints on the promoted role."
+                "In this example, `target-role=Unpromoted` prevents promotion. Remove this meta-attribute. If your "
+                "clone does not have it, check the promotion scores and the constraints on the promoted role."
             ),
         ),
         (
@@ -468,8 +468,8 @@ QUESTIONS = (
         (
             "All instances of a clone restart when one node rejoins",
             (
-                "By default, each instance of an ordered clone depends on every instance of the preceding clone. Set "
-                "`interleave=true` so that it depends only on the instance on the same node."
+                "By default, if one clone is ordered after another, each of its instances depends on every instance "
+                "of the other clone. To limit the dependency to the instance on the same node, set `interleave=true`."
             ),
         ),
         (
@@ -511,10 +511,10 @@ QUESTIONS = (
     ),
     FaqEntry(
         (
-            "A resource without failures does not start",
+            "A resource does not start even though it has not failed",
             (
-                "The resource is ordered after another resource that is disabled. Follow the ordering constraints to "
-                "the first stopped resource, and start it."
+                "The resource is ordered after another resource that is disabled. Trace the ordering constraints back "
+                "to the first stopped resource, and start it."
             ),
         ),
         (
@@ -580,7 +580,7 @@ QUESTIONS = (
     ),
     FaqEntry(
         (
-            "No resources start although all nodes are online",
+            "No resources start even though all nodes are online",
             (
                 "With `symmetric-cluster=false`, a resource can run only on nodes that a location constraint allows. "
                 "Add a location constraint for each eligible node."

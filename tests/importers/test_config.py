@@ -286,7 +286,7 @@ def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, 
 def test_guide_states_current_limits() -> None:
     guide = (ROOT / "docs" / "how-to/import-a-cluster.md").read_text(encoding="utf-8")
     assert f"at most {MAX_NODES} nodes" in guide
-    assert f"more than {MAX_BYTES // 2**20} MiB" in guide
+    assert f"larger than {MAX_BYTES // 2**20} MiB" in guide
 
 
 def test_legacy_failcounts_are_upgraded() -> None:
