@@ -240,8 +240,8 @@ QUESTIONS = (
         (
             "A resource does not fail over after a manual move",
             (
-                "Moving or banning a resource creates a location constraint that remains until you remove it. Run `crm "
-                "resource unmove` or `pcs resource clear`."
+                "Commands such as `crm resource move` and `pcs resource ban` create a location constraint that "
+                "remains until you remove it. Run `crm resource unmove` or `pcs resource clear`."
             ),
         ),
         (
