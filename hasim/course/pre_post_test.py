@@ -166,7 +166,7 @@ def _ask_about_colocation(name: str, is_post_test: bool) -> QuizExercise:
     stopped, asked = ("db", "app") if is_post_test else ("app", "db")
     return _build_quiz(
         name,
-        Message("The direction of a colocation"),
+        Message("The direction of a colocation constraint"),
         Message(
             "`db` and `app` run on node1. A mandatory colocation constraint places `app` with `db`. You stop "
             "`{stopped}`. Where will `{asked}` run?",
@@ -200,7 +200,7 @@ def _ask_about_start_failure(name: str, is_post_test: bool) -> QuizExercise:
         )
         if is_post_test
         else Message(
-            "The web server runs on node1 with a migration threshold of 3. Since it started, someone has "
+            "The web server runs on node1 with a migration threshold of 3. While it was running, someone "
             "introduced a syntax error into its configuration file on node1. Now the web server crashes once. "
             "Where will `httpd` run?"
         ),
@@ -233,8 +233,8 @@ def _ask_about_split_brain(name: str, is_post_test: bool) -> QuizExercise:
         )
         if is_post_test
         else Message(
-            "A two-node cluster has fencing disabled. The link between the nodes fails, but clients can still "
-            "reach both nodes. Where will the virtual IP address `vip` run?"
+            "Fencing is disabled in a two-node cluster. The link between the nodes fails, but clients can "
+            "still reach both nodes. Where will the virtual IP address `vip` run?"
         ),
         "vip",
         ExerciseSetup(inputs=_enable_fencing() if is_post_test else ()),
@@ -265,8 +265,9 @@ def _ask_about_ban(name: str, is_post_test: bool) -> QuizExercise:
         name,
         Message("After a ban"),
         Message(
-            "Last week, an administrator banned the website from node1 to move it to node2, and cleared the "
-            "ban that evening. Nothing has changed since. Now node2 loses power. Where will `httpd` run?"
+            "Last week, an administrator banned the website from node1 to move it to node2, and then cleared "
+            "the ban the same evening. Nothing has changed since. Now node2 loses power. Where will `httpd` "
+            "run?"
         )
         if is_post_test
         else Message(

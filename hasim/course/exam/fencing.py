@@ -109,13 +109,14 @@ def build_task(number: int) -> TaskExercise:
         name="exam/protect",
         title=Message("Task 3: Configure fencing"),
         text=Message(
-            "A three-node cluster runs `{name}`, which must never be active on two nodes at once. Its stop "
-            "operation takes longer than its timeout. Do not change the definition of `{name}`.\n\nA power "
-            "switch for `fence_apc` is available at 192.168.0.250. The user name and the password are both "
-            "`apc`, and the outlets are assigned as follows: {outlets}.\n\nConfigure the cluster to meet these "
-            "requirements:\n\n1. If any node is disconnected from the network, `{name}` ends up on exactly one "
-            "node and is never active on two.\n2. If `{name}` fails to stop, it is recovered on another node.\n"
-            "3. Every fencing action waits {delay} seconds before it switches the power (`pcmk_delay_base`).",
+            "A three-node cluster runs the resource `{name}`, which must never be active on two nodes at "
+            "once. Its stop operation takes longer than the configured timeout. Do not change the definition "
+            "of `{name}`.\n\nA power switch that works with `fence_apc` is available at 192.168.0.250. The user "
+            "name and the password are both `apc`. Each node is connected to a numbered outlet ({outlets})."
+            "\n\nConfigure the cluster to meet these requirements:\n\n1. If any node is disconnected from the "
+            "network, `{name}` ends up on exactly one node and is never active on two.\n2. If `{name}` fails "
+            "to stop, it is recovered on another node.\n3. Every fencing action is delayed by {delay} seconds "
+            "(`pcmk_delay_base`).",
             delay=service.delay,
             name=name,
             outlets=outlets,
@@ -140,7 +141,9 @@ def build_task(number: int) -> TaskExercise:
                 Message("the resource is recovered on another node after a failed stop"),
                 service.survives_stop_failure,
             ),
-            TaskGoal(Message("every fencing action waits {delay} seconds", delay=service.delay), service.has_delay),
+            TaskGoal(
+                Message("every fencing action is delayed by {delay} seconds", delay=service.delay), service.has_delay
+            ),
             TaskGoal(Message("the definition of {name} is unchanged", name=name), service.is_unmodified),
         ),
         misconceptions=(
@@ -167,7 +170,7 @@ def build_task(number: int) -> TaskExercise:
                 "nothing-yet",
                 lambda s: predicates.get_cluster_option(s, "no-quorum-policy") == "ignore",
                 Message(
-                    "After a network partition, every partition still runs resources, even without quorum. Check "
+                    "When the network splits, each partition still runs resources, even without quorum. Check "
                     "no-quorum-policy."
                 ),
             ),

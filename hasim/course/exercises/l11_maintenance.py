@@ -33,9 +33,9 @@ REBOOT: Final = TaskExercise(
     name="maintenance/reboot",
     title=Message("Exercise 1: Reboot a node"),
     text=Message(
-        "The website runs on node1, which needs a reboot after a kernel update. Reboot it with no more "
-        "than two seconds of downtime. When you finish, either node must be able to take over from the "
-        "other."
+        "The website runs on node1, which needs a reboot after a kernel update. Reboot node1 with no more "
+        "than two seconds of website downtime. When you finish, either node must be able to take over "
+        "from the other."
     ),
     goals=(
         TaskGoal(
@@ -61,16 +61,17 @@ REBOOT: Final = TaskExercise(
             "two-at-once",
             had_duplicate_address,
             Message(
-                "Both nodes held the virtual IP address for a while, because the cluster software stopped on a "
-                "node whose resources kept running. Start over, and move the website before the reboot."
+                "Both nodes held the virtual IP address for a while, because the cluster software stopped on one "
+                "node while its resources kept running. Start over, and move the website before the reboot."
             ),
         ),
         Misconception(
             "pulled-the-rug",
             lambda s: predicates.measure_downtime(s) > MAX_DOWNTIME,
             Message(
-                "The website was down for too long. If node1 goes down while it runs the website, node2 has to "
-                "detect that before it can take over. Start over, and move the website before the reboot."
+                "The website was down for too long. If node1 goes down while the website is running on it, node2 "
+                "has to detect the failure before it can take over. Start over, and move the website before the "
+                "reboot."
             ),
         ),
         Misconception(
@@ -119,7 +120,9 @@ SOFTWARE: Final = QuizExercise(
         Distractor(
             "maintenance-protects",
             lambda before, after: predicates.get_location(before, "httpd"),
-            Message("httpd does keep running on node1. But what does node2 do after node1 leaves the cluster?"),
+            Message(
+                "It is true that httpd keeps running on node1, but what does node2 do after node1 leaves the cluster?"
+            ),
         ),
         Distractor(
             "stopping-stops-all",
@@ -173,8 +176,8 @@ UNSEEN: Final = TaskExercise(
             "trusted-the-screen",
             lambda s: predicates.has_event(s, FailCountRecord),
             Message(
-                "When monitoring resumed, it found httpd stopped. In maintenance mode, crm_mon shows only the "
-                "last known state. Start over, and check the actual state of httpd on node1 first."
+                "When monitoring resumed, the cluster found that httpd was stopped. In maintenance mode, crm_mon "
+                "shows only the last known state. Start over, and check the actual state of httpd on node1 first."
             ),
         ),
         Misconception(

@@ -80,8 +80,9 @@ FOLLOW: Final = TaskExercise(
     text=Message(
         "PostgreSQL is replicating between the two nodes, but no constraint links `vip` to it. "
         "Applications write through `vip`, so it must run on the node where `pg` is **promoted**, even "
-        "after the primary crashes. It must also not start until the promotion is complete. Add the "
-        "necessary constraints. *Check* crashes the primary in a copy of the cluster."
+        "after the primary crashes. In addition, `vip` must not start until the promotion is complete. "
+        "Add the necessary constraints. **Check** tests them by crashing the primary on a copy of the "
+        "cluster."
     ),
     setup=build_setup(PGSQL_CONFIG, "crm configure location elsewhere vip 50: node2"),
     goals=(
@@ -117,8 +118,9 @@ FOLLOW: Final = TaskExercise(
                 for constraint in list_constraints(s, "rsc_order", "vip", "pgs")
             ),
             Message(
-                "The ordering constraint has no action for vip, so it uses the first action, promote. vip is "
-                "never promoted, so specify its action too."
+                "The ordering constraint does not specify an action for vip, so the first action, promote, "
+                "applies to both resources. Because vip is never promoted, you must specify its action "
+                "explicitly."
             ),
         ),
         Misconception(
@@ -129,7 +131,7 @@ FOLLOW: Final = TaskExercise(
             ),
             Message(
                 "The ordering constraint controls when vip starts, but not where it runs. You also need a "
-                "constraint for its placement."
+                "constraint that controls its placement."
             ),
         ),
         Misconception(
@@ -137,7 +139,7 @@ FOLLOW: Final = TaskExercise(
             lambda s: is_vip_on_primary(s) and not starts_vip_after_promotion(s),
             Message(
                 "vip runs on the correct node, but after a crash it starts before the promotion is complete, so "
-                "writes fail. You also need a constraint for the order."
+                "writes fail. You also need a constraint that controls when it starts."
             ),
         ),
         Misconception(

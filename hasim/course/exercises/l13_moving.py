@@ -38,7 +38,7 @@ TIDY: Final = TaskExercise(
     text=Message(
         "Move the website to node2 without leaving a constraint in the configuration. If the website "
         "later fails over to node1, it must **not** move back to node2 when you clean up the failures. "
-        "*Check* tests this case and the failure of each node."
+        "**Check** tests this case and the failure of each node."
     ),
     setup=ExerciseSetup(inputs=SET_FINITE_STICKINESS),
     goals=(

@@ -98,9 +98,9 @@ SIGN: Final = TaskExercise(
             "nobody-can-fence-alpha",
             lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
             Message(
-                "The group is now allowed to run on beta, but when alpha fails, it stays UNCLEAN and nothing "
-                "fails over. Check the pcmk_host_list parameter of each fence device. Which device can fence "
-                "alpha?"
+                "The group is now allowed to run on beta, but a failure of alpha leaves that node UNCLEAN, and "
+                "nothing fails over. Check the pcmk_host_list parameter of each fence device. Which device can "
+                "fence alpha?"
             ),
         ),
         Misconception(
@@ -118,7 +118,7 @@ BACKUP: Final = QuizExercise(
     name="own/backup",
     title=Message("Exercise 2: Anti-colocation with one node left"),
     text=Message(
-        "The ERP system runs on alpha, and the backup runs on beta. The constraint `colocation "
+        "The `erp` group runs on alpha, and `backup` runs on beta. The constraint `colocation "
         "backup-elsewhere -inf: backup erp` keeps them apart, and fencing works. Now alpha suffers a "
         "hardware failure and stays down. Where will `backup` run?"
     ),
@@ -130,8 +130,8 @@ BACKUP: Final = QuizExercise(
             "it-was-there-first",
             lambda before, after: get_location(before, "backup"),
             Message(
-                "The ERP system fails over to beta, and the two resources cannot share a node. Which one does the "
-                "constraint place first?"
+                "The erp group fails over to beta, and it cannot share a node with backup. According to the "
+                "constraint, which of the two is placed first?"
             ),
         ),
         Distractor(

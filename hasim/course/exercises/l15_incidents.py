@@ -64,8 +64,8 @@ NO_FAILOVER: Final = TaskExercise(
             "moved-on-top",
             lambda s: bool(predicates.list_cli_constraints(s)),
             Message(
-                "Your command added another location constraint. Remove it, and check which constraint already "
-                "applied to node2."
+                "Your command added another location constraint. Remove it, and then look for an older constraint "
+                "that applies to node2."
             ),
         ),
         Misconception(
@@ -80,8 +80,8 @@ NO_FAILOVER: Final = TaskExercise(
             "nowhere-to-go",
             lambda s: has_node_ban(s) and not predicates.list_locations(s, "httpd"),
             Message(
-                "httpd is stopped, although node2 is healthy. Check each node separately, because a different "
-                "problem keeps httpd off each one."
+                "httpd is stopped even though node2 is healthy. Check each node separately, because the reason "
+                "that httpd cannot run is different on each one."
             ),
         ),
         Misconception(
@@ -160,8 +160,8 @@ HALF_ALIVE: Final = TaskExercise(
                 and predicates.survives_node_loss(simulate_cleanup(s))
             ),
             Message(
-                "You have fixed the cause on both nodes, but the failed start is still recorded. The cluster does "
-                "not retry httpd on that node until you clean it up."
+                "You have fixed the cause on both nodes, but a failed start is still recorded. The cluster does "
+                "not try to start httpd on the affected node until you clean up the failure."
             ),
         ),
         Misconception(
@@ -220,8 +220,8 @@ NETWORK: Final = TaskExercise(
                 and not follows_connectivity(s)
             ),
             Message(
-                "Both nodes can reach the ping target, but they could still reach it if the gateway failed. Ping "
-                "the gateway itself."
+                "Both nodes can reach the ping target, but they would still reach it if the gateway failed. Use "
+                "the gateway itself as the target."
             ),
         ),
         Misconception(

@@ -73,8 +73,8 @@ ORDER: Final = TaskExercise(
     title=Message("Exercise 1: A file server that does not start"),
     text=Message(
         "A colleague has configured a file server with three resources: the volume group `disk`, the file "
-        "system `fs`, and the virtual IP address `vip`. It has never started successfully. Get it "
-        "running, and make sure that it survives the failure of either node."
+        "system `fs`, and the virtual IP address `vip`. The file server has never started successfully. "
+        "Get it running, and make sure that it survives the failure of either node."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -115,7 +115,7 @@ ORDER: Final = TaskExercise(
         Misconception(
             "cleaned-the-symptom",
             lambda s: _is_misordered(s),
-            Message("The file system fails to start on both nodes. What must be active before it can be mounted?"),
+            Message("The file system cannot be mounted on either node. Which resource must be active first?"),
         ),
         Misconception(
             "on-its-own",
@@ -169,16 +169,16 @@ BLIND: Final = QuizExercise(
             "the-disk-is-watched",
             lambda before, after: "node2",
             Message(
-                "That would happen if the monitor read from the disk. Does the list of mounts change when the "
-                "disk is disconnected?"
+                "That would happen if the monitor operation read data from the disk. Does the list of mounted "
+                "file systems change when the disk is disconnected?"
             ),
         ),
         Distractor(
             "a-lost-disk-stops-it",
             lambda before, after: NOWHERE,
             Message(
-                "The cluster stops a resource only after it detects a failure. Can this monitor detect a "
-                "disconnected disk?"
+                "The cluster cannot react to a failure that it has not detected. Can this monitor operation "
+                "detect a disconnected disk?"
             ),
         ),
     ),

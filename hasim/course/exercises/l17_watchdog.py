@@ -88,8 +88,8 @@ ENABLE: Final = TaskExercise(
             "never-told-how-long",
             is_sbd_running,
             Message(
-                "Every node can now reset itself, but Pacemaker does not rely on that yet. Set the cluster "
-                "property that specifies how long to wait for the watchdog."
+                "Every node can now fence itself, but Pacemaker does not rely on self-fencing yet. Set the "
+                "cluster property that specifies how long to wait for the watchdog."
             ),
         ),
     ),
@@ -118,8 +118,8 @@ LAST: Final = QuizExercise(
             "the-survivor-keeps-it",
             lambda before, after: "node3",
             Message(
-                "node3 cannot tell whether the other nodes have failed or are only unreachable. Count its votes. "
-                "What does sbd do without quorum?"
+                "node3 cannot tell whether the other nodes have failed or are only unreachable. How many votes "
+                "does it have, and what does sbd do without quorum?"
             ),
         ),
         Distractor(

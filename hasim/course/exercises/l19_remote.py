@@ -78,7 +78,8 @@ QUORUM: Final = QuizExercise(
     text=Message(
         "A cluster has three cluster nodes (node1, node2, and node3) and two remote nodes (web1 and "
         "web2). `no-quorum-policy` has its default value, fencing is disabled, and `app` runs on web1. "
-        "Now node2 and node3 lose power, which leaves three of the five nodes. Where will `app` run?"
+        "Now node2 and node3 lose power, which leaves three of the five nodes running. Where will `app` "
+        "run?"
     ),
     setup=ExerciseSetup(
         "two-servers",

@@ -61,19 +61,19 @@ INTERVAL: Final = TaskExercise(
         inputs=({"at": "node1", "run": "crm configure set httpd.monitor.interval 60s"}, {"settle": True})
     ),
     goals=(
-        TaskGoal(Message("The longest possible outage is within the target"), recovers_in_time),
+        TaskGoal(Message("the longest possible outage is within the target"), recovers_in_time),
         TaskGoal(Message("httpd is not checked too often"), lambda s: get_interval(s) >= MIN_INTERVAL),
     ),
     misconceptions=(
         Misconception(
             "too-frequent",
             lambda s: get_interval(s) < MIN_INTERVAL,
-            Message("The monitor now runs too often. Use the longest interval that still meets the target."),
+            Message("The monitor operation now runs too often. Use the longest interval that still meets the target."),
         ),
         Misconception(
             "no-time-for-recovery",
             lambda s: MAX_OUTAGE < get_interval(s) + RECOVERY_MARGIN <= MAX_OUTAGE + RECOVERY_MARGIN,
-            Message("Detection alone can take a whole interval. Leave some time for the restart."),
+            Message("Detection alone can take a full monitor interval. Leave some time for the restart."),
         ),
         Misconception(
             "average-case",
@@ -85,11 +85,11 @@ INTERVAL: Final = TaskExercise(
 
 THRESHOLD: Final = TaskExercise(
     name="tuning/threshold",
-    title=Message("Exercise 2: Leave a faulty node in time"),
+    title=Message("Exercise 2: Limit the downtime on a faulty node"),
     text=Message(
-        "The monitor interval of `httpd` must stay at {interval} seconds. After a single crash, `httpd` should restart "
-        "on the same node. If it keeps crashing there, the outages until it fails over must add up to no more than "
-        "{total} seconds. Choose a migration threshold that meets both requirements.",
+        "The monitor interval of `httpd` must stay at {interval} seconds. After a single crash, `httpd` "
+        "must restart on the same node. If it keeps crashing there, it must fail over with no more than "
+        "{total} seconds of downtime in total. Choose a migration threshold that meets both requirements.",
         interval=FIXED_INTERVAL,
         total=MAX_TOTAL,
     ),
@@ -97,13 +97,13 @@ THRESHOLD: Final = TaskExercise(
         inputs=({"at": "node1", "run": f"crm configure set httpd.monitor.interval {FIXED_INTERVAL}s"}, {"settle": True})
     ),
     goals=(
-        TaskGoal(Message("The monitor interval is unchanged"), lambda s: get_interval(s) == FIXED_INTERVAL),
+        TaskGoal(Message("the monitor interval is unchanged"), lambda s: get_interval(s) == FIXED_INTERVAL),
         TaskGoal(
-            Message("A single crash does not cause a failover"),
+            Message("a single crash does not cause a failover"),
             lambda s: "" != get_site_node(s) == get_site_node(crash(s)),
         ),
         TaskGoal(
-            Message("The total outage on a faulty node is within the target"),
+            Message("the total downtime on a faulty node is within the target"),
             lambda s: count_crashes_until_failover(s) * (get_interval(s) + RECOVERY_MARGIN) <= MAX_TOTAL,
         ),
     ),
@@ -116,7 +116,10 @@ THRESHOLD: Final = TaskExercise(
         Misconception(
             "first-crash-moves",
             lambda s: count_crashes_until_failover(s) == 1,
-            Message("The next crash would reach the threshold. Raise the threshold, or clean up earlier failures."),
+            Message(
+                "The next crash would bring the fail count to the migration threshold. Raise the threshold, or "
+                "clean up earlier failures."
+            ),
         ),
     ),
 )

@@ -78,22 +78,24 @@ def _is_fixed_on_one_node(session: Session) -> bool:
 
 
 GOALS: Final = (
-    TaskGoal(Message("The process is running on exactly one node"), lambda s: len(list_process_nodes(s)) == 1),
-    TaskGoal(Message("The process recovers from a crash on node1"), lambda s: recovers_on(s, "node1")),
-    TaskGoal(Message("The process recovers from a crash on node2"), lambda s: recovers_on(s, "node2")),
+    TaskGoal(Message("the process is running on exactly one node"), lambda s: len(list_process_nodes(s)) == 1),
+    TaskGoal(Message("the process is restarted after a crash on node1"), lambda s: recovers_on(s, "node1")),
+    TaskGoal(Message("the process is restarted after a crash on node2"), lambda s: recovers_on(s, "node2")),
 )
 ONE_NODE: Final = Misconception(
     "one-node-only",
     _is_fixed_on_one_node,
-    Message("The agent works on only one node. The cluster does not copy agents, so copy the file yourself."),
+    Message(
+        "The agent works on only one node. The cluster does not copy agents between nodes, so copy the file yourself."
+    ),
 )
 
 MONITOR: Final = TaskExercise(
     name="agents/monitor",
     title=Message("Exercise 1: An undetected crash"),
     text=Message(
-        "When the process of `worker` crashes, `crm_mon` continues to show it as `Started`. Fix the agent `{agent}` so "
-        "that the cluster detects a crash on either node and restarts the process.",
+        "When the `worker` process crashes, `crm_mon` continues to show the resource as `Started`. Fix "
+        "the agent `{agent}` so that the cluster detects a crash on either node and restarts the process.",
         agent=AGENT,
     ),
     setup=_build_setup(format_agent(monitor="exit $OCF_SUCCESS")),
@@ -112,8 +114,8 @@ STOP: Final = TaskExercise(
     name="agents/stop",
     title=Message("Exercise 2: A blocked recovery"),
     text=Message(
-        "When the process of `worker` crashes, the cluster detects the failure but does not restart it. Find the bug "
-        "in the agent `{agent}` and fix it on both nodes.",
+        "When the `worker` process crashes, the cluster detects the failure but does not restart the "
+        "process. Find the bug in the agent `{agent}`, and fix it on both nodes.",
         agent=AGENT,
     ),
     setup=_build_setup(
@@ -124,7 +126,10 @@ STOP: Final = TaskExercise(
         Misconception(
             "stop-does-nothing",
             lambda s: any(len(list_process_nodes(move_to(s, node))) > 1 for node in NODES),
-            Message("`stop` reports success but leaves the process running. After a move, it runs on both nodes."),
+            Message(
+                "`stop` reports success but leaves the process running. After the resource moves, the process "
+                "runs on both nodes."
+            ),
         ),
         ONE_NODE,
         Misconception(
