@@ -82,8 +82,8 @@ def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
 def test_japanese_is_japanese() -> None:
     same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join", "sentence.pair"}
     same |= {"fact.clone-max", "fact.clone-node-max", "fact.on-fail", "fact.node", "fact.unmanaged"}
-    same |= {"panel.travel.first", "command.tool.crm", "command.tool.pcs"}
-    same |= {"film.clause.continued", "film.ms_per_character", "predict.subject"}
+    same |= {"panel.travel.first", "command.tool.crm", "command.tool.pcs", "command.tool.python"}
+    same |= {"film.clause.continued", "film.ms_per_character", "predict.subject", "check.colon", "here.reason"}
     japanese = read_entries("ja")
     assert [] == [key for key in read_entries("en").keys() - same if japanese[key][0].isascii()]
 

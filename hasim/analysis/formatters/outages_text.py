@@ -90,7 +90,8 @@ def _format_finding(
     paragraphs = [describe_finding(explained.finding, lang)]
     listed = grouped if verbose else []
     if omitted := len(grouped) - len(listed) + sum(len(entry.finding.similar) for entry in (explained, *grouped)):
-        paragraphs[0] += " " + translate("check.like", lang, count=omitted)
+        similar = translate("check.like", lang, count=omitted)
+        paragraphs[0] = translate("sentence.pair", lang, first=paragraphs[0], second=similar)
     paragraphs += format_diagnosis(explained.cause, explained.prevention, lang)
     paragraphs += [translate("check.too", lang, finding=describe_finding(other.finding, lang)) for other in listed]
     return paragraphs, [entry.file for entry in (explained, *listed) if entry.file]
