@@ -39,7 +39,7 @@ FINISH: Final = TaskExercise(
     name="building/finish",
     title=Message("Exercise 1: Finish building the cluster"),
     text=Message(
-        "A colleague started building a cluster for a website and then left for vacation. The virtual IP "
+        "A colleague started building a cluster for a website and then went on vacation. The virtual IP "
         "address (`vip`) and Apache (`httpd`) are configured, but clients cannot load the page. Finish "
         "the setup so that the website works and recovers automatically if either node fails or `httpd` "
         "fails three times. **Check** tests these failures on a copy of your cluster."
@@ -68,7 +68,7 @@ FINISH: Final = TaskExercise(
             "one-server-unprepared",
             lambda s: get_site_node(s) in NODES and not has_status_page(s),
             Message(
-                "vip and httpd are on the same node, but httpd cannot run on the other one. The cluster monitors "
+                "vip and httpd are on the same node, but httpd cannot run on the other node. The cluster monitors "
                 "Apache through its status page, so compare the Apache configuration on the two nodes."
             ),
         ),

@@ -86,7 +86,7 @@ SILENCE: Final = TaskExercise(
         "The packages and `corosync.conf` are installed, and Pacemaker is running on both nodes, but each "
         "node sees only itself. Get the nodes to form one cluster. Company policy requires the firewall "
         "on node2 to stay enabled, and the cluster must recover automatically if both nodes lose power. "
-        "**Check** tests a power failure on a copy of your cluster."
+        "**Check** simulates a power failure on a copy of your cluster."
     ),
     setup=ExerciseSetup(
         "bare",
@@ -123,7 +123,7 @@ SILENCE: Final = TaskExercise(
             lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
             Message(
                 "The cluster works now, but Pacemaker did not start on every node after the power failure. Check "
-                "whether it is enabled to start at boot."
+                "whether it is set to start at boot."
             ),
         ),
         Misconception(
@@ -211,7 +211,7 @@ KEYS: Final = TaskExercise(
         Misconception(
             "copied-but-not-read",
             lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
-            Message("The keys match now, but Corosync reads its key only when it starts."),
+            Message("The keys match now, but Corosync reads its key only at startup. Restart it to load the new key."),
         ),
         Misconception(
             "each-its-own",

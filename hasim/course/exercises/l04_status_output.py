@@ -21,9 +21,10 @@ TRUTH: Final = QuizExercise(
     name="screens/truth",
     title=Message("Exercise 1: Compare reported and actual status"),
     text=Message(
-        "In the cluster from lesson 1, the website is running on node1, and fencing is disabled. Someone "
-        "kills only the `corosync` process on node1 with `kill -9`. A minute later, `crm_mon` on node2 "
-        "shows node1 as `OFFLINE`. Where is `httpd` actually running at that point?"
+        "In the cluster from lesson 1, the website is running on node1, and fencing is disabled, so "
+        "nothing powers off an unresponsive node. Someone uses `kill -9` on node1 to kill only "
+        "`corosync`, the process that handles communication between the nodes. A minute later, `crm_mon` "
+        "on node2 shows node1 as `OFFLINE`. Where is `httpd` actually running at that point?"
     ),
     inputs=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
     choices=("node1", "node2", "node1,node2", NOWHERE),

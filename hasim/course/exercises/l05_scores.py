@@ -41,8 +41,8 @@ HOME: Final = TaskExercise(
     text=Message(
         "node1 has the fastest disks, so `db` should run there whenever possible. Configure `db` to fail "
         "over if node1 fails and to move back automatically when node1 rejoins. `app` and `mail` must "
-        "**not** move back after a failover. **Check** crashes and restarts each node on a copy of your "
-        "cluster."
+        "**not** move back after a failover. **Check** tests this by crashing and restarting each node in "
+        "a copy of your cluster."
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": CONFIG}),
     goals=(
@@ -135,8 +135,8 @@ SUM: Final = QuizExercise(
             "largest-constraint-wins",
             lambda before, after: "node1",
             Message(
-                "Each score of 60 is lower than the stickiness of 100, but Pacemaker compares the total score of "
-                "each node."
+                "Each score of 60 is lower than the stickiness of 100, but Pacemaker compares the total scores of "
+                "the nodes."
             ),
         ),
         Distractor(

@@ -94,7 +94,8 @@ APART: Final = TaskExercise(
             lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
             Message(
                 "There is a colocation constraint, but the total scores still favor running both name servers on "
-                "the same node. Check the sign of its score, and compare its size with the location score of 50."
+                "the same node. Check the sign of the constraint's score, and make sure that it outweighs the "
+                "location score of 50."
             ),
         ),
         Misconception(

@@ -48,7 +48,7 @@ FORGIVE: Final = TaskExercise(
     name="failures/forgive",
     title=Message("Exercise 1: Let old failures expire"),
     text=Message(
-        "A memory leak makes httpd crash about once a day. The cluster restarts it within seconds, but "
+        "A memory leak makes `httpd` crash about once a day. The cluster restarts it within seconds, but "
         "every third crash causes an unnecessary failover. Configure the cluster so that a failure "
         "expires after **one hour**. Three crashes in quick succession must still cause a failover."
     ),
@@ -84,13 +84,13 @@ FORGIVE: Final = TaskExercise(
         Misconception(
             "remembers-too-long",
             lambda s: get_meta_attribute(s, "httpd", "failure-timeout") not in ("", "0") and not expires_failures(s),
-            Message("The failure timeout is too long. A failure still counts after an hour."),
+            Message("The failure-timeout value is too long, so a failure still counts after an hour."),
         ),
         Misconception(
             "never-forgets",
             lambda s: get_meta_attribute(s, "httpd", "failure-timeout") in ("", "0"),
             Message(
-                "Failures do not expire yet, so the fail count remains until you clean it up. Set the "
+                "Failures are not set to expire, so the fail count remains until you clean it up. Set the "
                 "meta-attribute that clears it automatically."
             ),
         ),
@@ -101,11 +101,11 @@ BREAK_HTTPD: Final = "echo BrokenDirective on >> /etc/httpd/conf/httpd.conf"
 
 BOTH_BROKEN: Final = QuizExercise(
     name="failures/both-broken",
-    title=Message("Exercise 2: The same error on both nodes"),
+    title=Message("Exercise 2: Predict the effect of an error on both nodes"),
     text=Message(
-        "The same error has been copied into the Apache configuration on **both** nodes. All resources "
-        "are still running, every fail count is 0, and `migration-threshold` is 3. Now httpd crashes once "
-        "on node1. Where does httpd run after the cluster settles?"
+        "The Apache configuration contains the same error on **both** nodes. All resources are still "
+        "running, every fail count is 0, and `migration-threshold` is 3. If `httpd` crashes once on "
+        "node1, where will it run after the cluster settles?"
     ),
     setup=ExerciseSetup(inputs=({"at": "node1", "run": BREAK_HTTPD}, {"at": "node2", "run": BREAK_HTTPD})),
     inputs=kill_httpd("node1"),

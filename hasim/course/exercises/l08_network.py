@@ -48,7 +48,7 @@ BEST: Final = TaskExercise(
     text=Message(
         "This cluster bans the website from any node that cannot reach the gateway. Change the "
         "configuration so that the website moves to a node that can reach the gateway **and** keeps "
-        "running when no node can. *Check* tests both cases."
+        "running when no node can. **Check** tests both cases."
     ),
     goals=(
         TaskGoal(Message("the website is running"), lambda s: bool(get_site_node(s))),
@@ -82,8 +82,8 @@ BEST: Final = TaskExercise(
             "limit-never-reached",
             lambda s: survives_gateway_loss(s) and not follows_connectivity(s) and bans_by_rule(s),
             Message(
-                "The rule bans a node only if its attribute is below the limit in the rule. What is the value on "
-                "a node that can reach every host except the gateway?"
+                "The rule bans a node only if its attribute is below the value that the rule specifies. What is "
+                "the attribute's value on a node that can reach every host except the gateway?"
             ),
         ),
         Misconception(
@@ -99,12 +99,12 @@ BEST: Final = TaskExercise(
 
 FLICKER: Final = QuizExercise(
     name="network/flicker",
-    title=Message("Exercise 2: A brief loss of connectivity"),
+    title=Message("Exercise 2: Predict the effect of a brief disconnection"),
     text=Message(
-        "The website runs on node1, and a rule bans it from any node that cannot reach the gateway. "
+        "The website is running on node1, and a rule bans it from any node that cannot reach the gateway. "
         "`ping` has a monitor interval of 10 seconds and `dampen=5s`, and `resource-stickiness` is "
-        "INFINITY. node1 cannot reach the gateway for **one minute**, and then the connection is "
-        "restored. Where does the website run ten minutes later?"
+        "`INFINITY`. node1 loses its connection to the gateway for **one minute**. Where will the website "
+        "be running ten minutes after the connection is restored?"
     ),
     inputs=(
         lose_gateway("node1"),

@@ -28,8 +28,8 @@ FIVE_NODES: Final = QuizExercise(
     title=Message("Exercise 1: Partition a five-node cluster"),
     text=Message(
         "A five-node cluster has no fencing and uses the default `no-quorum-policy`. `db` prefers node1 "
-        "and runs there. A network switch fails and splits the cluster into two partitions, one with "
-        "node1 and node2 and the other with node3, node4, and node5. Where does `db` run after the "
+        "and is running there. A network switch fails and splits the cluster into two partitions, one "
+        "with node1 and node2 and the other with node3, node4, and node5. Where will `db` run after the "
         "cluster settles?"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": QUORUM_CONFIG}),
@@ -87,8 +87,8 @@ PROMISE: Final = TaskExercise(
     text=Message(
         "The configuration of this three-node cluster was copied from a two-node tutorial. If the node "
         "that runs `db` is disconnected, `db` ends up running on two nodes. Change the configuration so "
-        "that `db` runs on exactly one node after any single node is disconnected or loses power. *Check* "
-        "tests both faults on every node."
+        "that `db` runs on exactly one node after any single node is disconnected or loses power. "
+        "**Check** tests both faults on every node."
     ),
     setup=ExerciseSetup(
         "two-servers", ({"settle": True},), {"nodes": ["node1", "node2", "node3"], "configure": IGNORE_QUORUM_CONFIG}
@@ -103,8 +103,8 @@ PROMISE: Final = TaskExercise(
             "frozen-copy",
             lambda s: get_cluster_option(s, "no-quorum-policy") == "freeze" and not is_never_multiple_active(s),
             Message(
-                "With freeze, a partition without quorum keeps running the resources that it already has, while "
-                "the other partition starts them too. Choose a policy that stops them."
+                "With no-quorum-policy=freeze, a partition without quorum keeps running its resources, and the "
+                "other partition starts them too. Choose a policy that stops them."
             ),
         ),
         Misconception(

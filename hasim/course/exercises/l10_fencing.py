@@ -55,11 +55,11 @@ BUILD: Final = TaskExercise(
     name="fencing/build",
     title=Message("Exercise 1: Configure fencing"),
     text=Message(
-        "This cluster has no fencing and ignores quorum. A power switch at 192.168.0.250 works with the "
-        "`fence_apc` agent. Outlet 1 powers node1, outlet 2 powers node2, and the username and password "
-        "are both `apc`. Configure fencing so that a network partition never causes a split brain and the "
-        "cluster settles afterward. The website must also fail over if its node loses power. *Check* "
-        "tests both faults."
+        "This cluster has no fencing and ignores quorum. A power switch at 192.168.0.250 is available, "
+        "and you can control it with the `fence_apc` agent. Outlet 1 powers node1, outlet 2 powers node2, "
+        "and the username and password are both `apc`. Configure fencing so that a network partition "
+        "never causes a split brain and the cluster settles afterward. The website must also fail over if "
+        "its node loses power. **Check** tests both faults."
     ),
     goals=(
         TaskGoal(Message("the website is running"), lambda s: bool(get_site_node(s))),
@@ -105,8 +105,8 @@ BUILD: Final = TaskExercise(
             lambda s: is_fencing_enabled(s) and not fails_over(s),
             Message(
                 "Fencing fails, so the lost node remains UNCLEAN and its resources are not recovered. Check that "
-                "the device maps each node to an outlet. stonith_admin can list the devices that are able to "
-                "fence a node."
+                "the device maps each node to an outlet. Use stonith_admin to list the devices that can fence a "
+                "node."
             ),
         ),
         Misconception(
@@ -132,11 +132,11 @@ ADD_FENCE_DEVICE: Final = (
 
 UNREACHABLE: Final = QuizExercise(
     name="fencing/unreachable",
-    title=Message("Exercise 2: An unreachable fence device"),
+    title=Message("Exercise 2: Predict the effect of an unreachable fence device"),
     text=Message(
-        "Fencing is enabled, and a power switch is the only fence device. It worked when it was tested, "
-        "but its network cable has since been unplugged. Now node1, which runs the website, loses power. "
-        "Where does `vip` run after the cluster settles?"
+        "Fencing is enabled, and a power switch is the only fence device. The switch worked when it was "
+        "tested, but its network cable has since been unplugged. Now node1, which is running the website, "
+        "loses power. Where will `vip` run after the cluster settles?"
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -162,8 +162,8 @@ UNREACHABLE: Final = QuizExercise(
             "what-the-screen-says",
             lambda before, after: get_location(before, "vip"),
             Message(
-                "crm_mon on node2 does show vip on node1, marked UNCLEAN. That is only the last known state, "
-                "because node1 has no power."
+                "crm_mon on node2 does show vip on node1, marked UNCLEAN. However, that is only the last known "
+                "state, and node1 has no power."
             ),
         ),
     ),
