@@ -386,7 +386,7 @@ def finish(
     if reason:
         message = f"fencing ({ended.action}) of {ended.target} failed: {reason}"
     else:
-        message = f"{ended.target} was fenced ({ended.action}) by {ended.delegate or 'an unknown node'}"
+        message = f"{ended.target} was fenced ({ended.action})" + (f" by {ended.delegate}" if ended.delegate else "")
     result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
     stage.record(record_type(stage.time, ended.target, message, *result))
     stage.schedule(REPLY, events.FencingEnded(operation=ended), at)
