@@ -43,8 +43,8 @@ cluster tools:
 {programs}
 
 environment variables:
-  HASIM_DIALECT  version of the cluster tools: 1.1, 2.1 (default) or 3.0
-  HASIM_DEBUG    if set, print log messages and tracebacks on standard error
+  HASIM_DIALECT  version of the cluster tools: 1.1, 2.1 (default), or 3.0
+  HASIM_DEBUG    if set, print log messages and tracebacks to standard error
 
 Run 'hasim COMMAND --help' for the options and examples of a command.
 """

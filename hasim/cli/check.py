@@ -38,9 +38,9 @@ def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.usage = "%(prog)s FILE [options]\n       %(prog)s OLD NEW [options]"
     parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
-    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with OLD")
+    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with the first file")
     parser.add_argument(
-        "--corosync-conf", metavar="FILE", default="", help="the cluster's corosync.conf (timeouts, links and quorum)"
+        "--corosync-conf", metavar="FILE", default="", help="the cluster's corosync.conf (timeouts, links, and quorum)"
     )
     parser.add_argument(
         "--seconds",
@@ -52,7 +52,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--baseline", metavar="FILE", default="", help="accept the findings in this earlier JSON report"
     )
     parser.add_argument("--save", metavar="FOLDER", default="", help="write a session file for each finding")
-    parser.add_argument("-v", "--verbose", action="store_true", help="print every finding, fault and service")
+    parser.add_argument("-v", "--verbose", action="store_true", help="print every finding, fault, and service")
     workers = parser.add_mutually_exclusive_group()
     workers.add_argument(
         "--workers", metavar="N", type=make_number_type(int), help="number of processes (default: one per CPU)"
@@ -68,7 +68,7 @@ def run(args: Namespace) -> console.ExitStatus:
     """Print the report and return the exit status of its verdict."""
     if args.new and (args.seconds is not None or args.baseline or args.workers or args.dask_scheduler):
         raise console.CommandError(
-            "--seconds, --baseline, --workers and --dask-scheduler do not apply to hasim check OLD NEW",
+            "--seconds, --baseline, --workers, and --dask-scheduler do not apply to hasim check OLD NEW",
             console.ExitStatus.USAGE,
         )
     seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds

@@ -42,7 +42,9 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument(
         "folder", metavar="FOLDER", help="a folder with one subfolder of autosaved sessions per learner"
     )
-    parser.add_argument("--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until Ctrl-C")
+    parser.add_argument(
+        "--watch", action="store_true", help=f"update every {WATCH_INTERVAL} seconds until you press Ctrl+C"
+    )
     parser.add_argument(
         "--exam", metavar="NUMBER", type=int, default=PRACTICE_EXAM, help="the exam number (default: %(default)s)"
     )

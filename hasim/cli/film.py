@@ -34,7 +34,9 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument(
         "--to", dest="last", metavar="N", type=number, help="last step to include (default: the last one)"
     )
-    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session file name with .svg)")
+    parser.add_argument(
+        "-o", "--output", metavar="FILE", help="output file (default: the session file name with the extension .svg)"
+    )
     parser.add_language_option(None, "the session's language")
 
 

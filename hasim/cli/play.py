@@ -32,7 +32,7 @@ EXAMPLES = (
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     add_session_argument(parser)
-    parser.add_argument("--json", action="store_true", help="print one JSON object per input, with the cluster state")
+    parser.add_argument("--json", action="store_true", help="print one JSON object per step, with the cluster state")
 
 
 def run(args: Namespace) -> ExitStatus:

@@ -28,7 +28,7 @@ def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     add_session_argument(parser)
     parser.add_argument(
-        "-o", "--output", metavar="FILE", help="output file (default: the session file name with .html)"
+        "-o", "--output", metavar="FILE", help="output file (default: the session file name with the extension .html)"
     )
     parser.add_language_option(None, "the session's language")
 

@@ -31,7 +31,7 @@ def add_arguments(parser: CommandParser) -> None:
         "file", metavar="FILE", help="a CIB with its status section, such as the output of cibadmin --query"
     )
     parser.add_argument(
-        "name", metavar="NAME", nargs="?", default="", help="a resource or node (default: all problems)"
+        "name", metavar="NAME", nargs="?", default="", help="a resource or node (default: explain all problems)"
     )
     parser.add_language_option()
 

@@ -77,10 +77,11 @@ def _find_template(key: str, lang: str, count: int) -> str | None:
 
 
 def format_list(items: Sequence[str], lang: str) -> str:
-    """Join items as running text, such as "a, b and c"."""
+    """Join items as running text, such as "a and b" or "a, b, and c"."""
     if len(items) < 2:
         return "".join(items)
-    return translate("list.separator", lang).join(items[:-1]) + translate("list.last_separator", lang) + items[-1]
+    last = translate("list.last_separator" if len(items) == 2 else "list.serial_separator", lang)
+    return translate("list.separator", lang).join(items[:-1]) + last + items[-1]
 
 
 def join_sentences(sentences: Iterable[str], lang: str) -> str:

@@ -39,6 +39,8 @@ def _select_message(record: EventRecord, lang: str) -> tuple[str, dict[str, str]
             key = f"fault.{record.fault}"
         case records.KillRecord(died=True):
             key = "died"
+        case records.KillRecord() if record.pid is not None:
+            key = "killed.pid"
         case records.PanicRecord(message=None):
             key = "panic.fenced" if record.process is None else "panic.fail-fast"
         case records.PanicRecord():

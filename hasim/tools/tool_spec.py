@@ -31,7 +31,7 @@ FORMAT = (
     Option("text-fancy", "", "text-fancy", help="text with additional colors", modelled=False),
 )
 """The options for formatted output that many tools have in common."""
-PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="has no effect without lists", modelled=True, idle=True))
+PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", modelled=True, idle=True))
 """The same for tools that print no lists, where `--text-fancy` changes nothing."""
 _EARLY_OPTIONS = {
     "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",

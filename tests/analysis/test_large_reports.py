@@ -83,4 +83,4 @@ def test_merged_rows_show_the_range_of_their_downtimes() -> None:
         build_row(Disturbance("fails", "a", name), ServiceVerdict.RECOVERS, seconds)
         for name, seconds in (("x", 33), ("y", 2), ("z", 9))
     ]
-    assert format_fault_matrix(rows, ["app"], "en", verbose=False)[1] == "x, y or z fails on a  down 2-33 s"
+    assert format_fault_matrix(rows, ["app"], "en", verbose=False)[1] == "x, y, or z fails on a  down 2-33 s"

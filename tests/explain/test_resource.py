@@ -82,7 +82,7 @@ PROBLEMS = (
         "a lost node that no device knows",
         "primitive d Dummy\n" + DEVICE.format(hosts="other"),
         "d",
-        "no fence device lists it as a target (f)",
+        "no fence device lists it as a target (devices checked: f)",
         "add n1 to the targets of the fence device f",
         (LOST,),
     ),

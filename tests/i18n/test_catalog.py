@@ -116,7 +116,7 @@ def test_inline_message_falls_back_to_english() -> None:
 
 def test_format_list() -> None:
     lists = ([], ["a"], ["a", "b"], ["a", "b", "c"])
-    assert ["", "a", "a and b", "a, b and c"] == [format_list(items, "en") for items in lists]
+    assert ["", "a", "a and b", "a, b, and c"] == [format_list(items, "en") for items in lists]
     assert "a、b、c" == format_list(["a", "b", "c"], "ja")
 
 

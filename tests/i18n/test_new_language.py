@@ -21,6 +21,9 @@ msgstr ""
 msgid "list.last_separator"
 msgstr " i "
 
+msgid "list.serial_separator"
+msgstr " i "
+
 msgid "list.separator"
 msgstr ""
 

@@ -64,7 +64,7 @@ def list_findings(session: Session, name: str = "") -> list[str]:
 
 
 def test_healthy_cluster_is_all_well() -> None:
-    assert list_findings(Session("tutorial")) == ["Everything is as configured."]
+    assert list_findings(Session("tutorial")) == ["Everything is running as configured."]
 
 
 @pytest.mark.parametrize(

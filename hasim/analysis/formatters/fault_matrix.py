@@ -80,7 +80,8 @@ def describe_faults(group: FailoverRowGroup, lang: str, *, abbreviate: bool = Fa
     """Describe the faults of a row group in one clause."""
     first = group.rows[0].event
     *names, last = [row.event.other for row in group.rows]
-    others = translate("check.or", lang, names=", ".join(names), last=last) if names else last
+    pattern = "check.or" if len(names) == 1 else "check.or.serial"
+    others = translate(pattern, lang, names=", ".join(names), last=last) if names else last
     if abbreviate and names and len(others) > MAX_NAMES_LENGTH:
         key = "check.table.daemons" if first.kind == "killed" else "check.table.resources"
         others = translate(key, lang, count=len(group.rows))

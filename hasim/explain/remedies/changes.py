@@ -267,10 +267,10 @@ def grant_ticket(name: str) -> RemedyChange:
 
 def add_fence_device(cib: Cib) -> RemedyChange:
     """Add a fence device for all nodes, with placeholders for its address and login."""
-    names = [node.get("uname") or node.id for node in cib.nodes.all("node")]
+    names = " ".join(node.get("uname") or node.id for node in cib.nodes.all("node"))
     edit = partial(cib_edits.add_fence_device, id="fence-nodes", agent="fence_ipmilan")
-    fields, hosts = {"nodes": ", ".join(names)}, f"pcmk_host_list={' '.join(names)}"
-    return _build("fence-device", "remedy.add-device", edit, fields, target="fence-nodes", pair=hosts)
+    hosts = f"pcmk_host_list={names}"
+    return _build("fence-device", "remedy.add-device", edit, {}, target="fence-nodes", pair=hosts)
 
 
 def confirm_fencing(node: str) -> RemedyChange:

@@ -139,14 +139,14 @@ def on_recheck(stage: MutableCluster, event: ScheduledEvent[events.RecheckDue]) 
 
 @on(ProcessEnded)
 def on_service_killed(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Record that the main process of a web server was killed."""
+    """Record that a process of a web server was killed."""
     process = event.data.process
     if event.data.signal == KILL and process.name in PROCESS_NAMES and process.parent == 1:
         stage.record(
             KillRecord(
                 stage.time,
                 event.node,
-                f"{process.name} on {event.node} was killed",
+                f"{process.name} on {event.node} was killed (PID {process.pid})",
                 process=process.name,
                 pid=process.pid,
             )

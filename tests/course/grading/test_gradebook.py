@@ -31,7 +31,7 @@ def test_lowest_session_counts() -> None:
         "83",
         "",
         "",
-        "exam/build: several sessions with different points (50, 100); the lowest counts",
+        "exam/build: several sessions earned different points (50, 100); the lowest result counts",
     ]
 
 

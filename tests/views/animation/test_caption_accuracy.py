@@ -31,7 +31,7 @@ PATTERNS: Final = {key: _pattern(get_template(f"film.{key}", "en")) for key in L
 
 
 def _split_names(words: str) -> set[str]:
-    return set(re.split(r", | and ", words))
+    return set(re.split(r", and |, | and ", words))
 
 
 def parse_claims(text: str) -> Iterator[tuple[str, str, set[str]]]:

@@ -45,7 +45,7 @@ def test_third_kill_explains_failover() -> None:
     )
     assert [frame.text.partition(":")[0] for frame in animation.frames][-2:] == [
         "vip failed over to node2.",
-        "httpd failed over to node2. The site is available.",
+        "httpd failed over to node2. The website is available.",
     ]
 
 
@@ -81,7 +81,7 @@ def test_split_names_partitions() -> None:
     session = start_session("four 2.1")
     animation = animate(session, {"fault": "unplug", "node": "node4"}, {"settle": True})
     text = " ".join(frame.text for frame in animation.frames)
-    assert "A network partition separated node1, node2 and node3 from node4." in text
+    assert "A network partition separated node1, node2, and node3 from node4." in text
 
 
 def test_read_only_command_gives_single_frame() -> None:
