@@ -134,8 +134,9 @@ DIRECTION: Final = QuizExercise(
     title=Message("Exercise 2: Check the direction of a constraint"),
     text=Message(
         "The configuration contains `order sequence Mandatory: db app` and `colocation together inf: db "
-        "app`. Both resources are running on the same node. If you stop `app` for an update, where will "
-        "`db` run?"
+        "app`. In pcs syntax, these constraints are `order db then app` and `colocation add db with app`. "
+        "Both resources are running on the same node. If you stop `app` for an update, where will `db` "
+        "run?"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
     inputs=STOP_APP,
