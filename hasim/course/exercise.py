@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Protocol, TypeVar
 
-from hasim.course.name_checks import CheckedSession, ValidNames, check_literals
+from hasim.course.name_checks import CheckedSession, ValidNames
 from hasim.i18n import Message, translate
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.primitive_lookup import list_primitives
@@ -348,19 +348,19 @@ class TaskExercise:
         Raises
         ------
         ExerciseError
-            If a predicate uses an unknown resource or node, or raises an exception.
+            If a predicate uses an unknown resource or node, or raises an exception, or if `removes` has a name that
+            is not an initial primitive.
         """
         start = self.setup.create_session(lang)
-        names = ValidNames.collect(start, self.creates, lang)
+        try:
+            for name in self.removes:
+                ValidNames.collect(start, (), lang).check("resource", name)
+        except UnknownNameError as error:
+            raise ExerciseError(translate("author.invalid_removes", lang, name=self.name, reason=error)) from None
         items: list[TaskGoal | Misconception] = [*self.goals, *self.misconceptions]
         for item in items:
-            if _is_built_in(item.predicate):
-                continue
-            try:
-                check_literals(item.predicate, start, names)
-            except UnknownNameError as error:
-                raise self._create_error(item, error, names) from None
-            self._test(item, start, lang)
+            if not _is_built_in(item.predicate):
+                self._test(item, start, lang)
 
     def verify(self, solution: str | Callable[[Session], object], *, lang: str = "en") -> Session:
         """Check that the task is unsolved at the start and that a solution meets every goal.
@@ -459,7 +459,7 @@ class TaskExercise:
             return False
         names = ValidNames.collect(session, self.creates, lang)
         try:
-            return bool(item.predicate(CheckedSession.wrap(session, names)))
+            return bool(item.predicate(CheckedSession.wrap(session, names, item.predicate)))
         except MemoryError:
             raise
         except Exception as error:

@@ -6,21 +6,23 @@ learner creates. A valid name that is missing is the learner's problem; any othe
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Collection, Iterator, Mapping
+import sys
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
-from difflib import get_close_matches
 from functools import partial
-from types import CodeType
 from typing import Any, Final, Self
 
-from hasim.pacemaker.cluster_status import ClusterStatus, find_running, get_current_cib
+from hasim.i18n import translate
+from hasim.pacemaker.cluster_status import ClusterStatus, find_running
 from hasim.session import Session
 from hasim.session.errors import check_name
 from hasim.session.verbs import read_resources
 
-MIN_SIMILARITY: Final = 0.75
-"""How closely a string must resemble a name to count as a misspelling of it, on the scale of `difflib`."""
+STATUS_VALUES: Final = {
+    "state": ("online", "offline", "standby", "maintenance", "unclean", "pending"),
+    "role": ("Started", "Stopped", "Promoted", "Unpromoted"),
+}
+"""The node states and resource roles with which a goal may compare those in `ClusterStatus`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,95 +46,160 @@ class ValidNames:
         check_name(kind, name, self.by_kind[kind], self.lang)
 
 
+@dataclass(frozen=True, slots=True)
+class _Checker:
+    """Wraps the values that one goal reads. `namespace` holds the globals of the goal's function."""
+
+    names: ValidNames
+    namespace: object
+
+    def check(self, kind: str, value: str) -> None:
+        if kind not in STATUS_VALUES:
+            self.names.check(kind, value)
+        elif value not in STATUS_VALUES[kind]:
+            choices = ", ".join(STATUS_VALUES[kind])
+            raise ValueError(translate("author.impossible_value", self.names.lang, value=value, choices=choices))
+
+    def wrap(self, value: Any, *kinds: str) -> Any:
+        """Return a checked copy of a value. `kinds` has the kind of name at each depth."""
+        if kinds and isinstance(value, dict):
+            return _CheckedDict(value, self, kinds)
+        if kinds and isinstance(value, list):
+            return _CheckedList(value, self, kinds[0])
+        if kinds and isinstance(value, str):
+            text = _CheckedString(value)
+            text.check, text.namespace = partial(self.check, kinds[0]), self.namespace
+            return text
+        return value
+
+
+class _CheckedString(str):
+    """A string that rejects an invalid literal with which the goal compares it."""
+
+    check: Callable[[str], None]
+    namespace: object
+    __hash__ = str.__hash__
+
+    def __eq__(self, other: object) -> bool:
+        return self._compare(other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self._compare(other)
+
+    def __reduce__(self) -> tuple[type[str], tuple[str]]:
+        return str, (str(self),)
+
+    def _compare(self, other: object) -> bool:
+        if str(self) == (str(other) if isinstance(other, str) else other):
+            return True
+        # The goal may pass this string to the simulator or a library, whose comparisons must not be checked.
+        caller = sys._getframe(2)
+        is_own_code = caller.f_globals is self.namespace
+        if is_own_code and type(other) is str and other and _has_literal(caller.f_code.co_consts, other):
+            self.check(other)
+        return False
+
+
+def _has_literal(constants: Collection[object], text: str) -> bool:
+    return any(_has_literal(item, text) if isinstance(item, tuple) else item is text for item in constants)
+
+
+class _CheckedList(list[str]):
+    """A list of names that rejects invalid names in ``==``, ``!=`` and ``in``."""
+
+    def __init__(self, items: list[str], checker: _Checker, kind: str) -> None:
+        self._checker, self._kind = checker, kind
+        super().__init__(checker.wrap(item, kind) for item in items)
+
+    def __contains__(self, item: object) -> bool:
+        self._check(item)
+        return super().__contains__(item)
+
+    def __eq__(self, other: object) -> bool:
+        if isinstance(other, str | tuple | set):
+            raise TypeError(translate("author.not_a_list", self._checker.names.lang, value=other))
+        for item in other if isinstance(other, list) else ():
+            self._check(item)
+        return list(self) == other
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def _check(self, item: object) -> None:
+        if isinstance(item, str):
+            self._checker.check(self._kind, item)
+
+
 class _CheckedDict(dict[str, Any]):
-    """A dict that rejects invalid keys even in `get` and ``in``. `kinds` has the kind of key at each depth."""
+    """A dict that rejects invalid keys even in `get`, ``in`` and ``==``."""
 
-    def __init__(self, items: Mapping[str, Any], names: ValidNames, *kinds: str) -> None:
-        self._names, self._kinds = names, kinds
-        super().__init__({key: self._wrap(value) for key, value in items.items()})
-
-    def _wrap(self, value: Any) -> Any:
-        is_nested = isinstance(value, dict) and len(self._kinds) > 1
-        return _CheckedDict(value, self._names, *self._kinds[1:]) if is_nested else value
+    def __init__(self, items: Mapping[str, Any], checker: _Checker, kinds: tuple[str, ...]) -> None:
+        self._checker, self._kinds = checker, kinds
+        super().__init__({key: checker.wrap(value, *kinds[1:]) for key, value in items.items()})
 
     def __missing__(self, key: str) -> Any:
-        self._names.check(self._kinds[0], key)
+        self._checker.check(self._kinds[0], key)
         raise KeyError(key)
 
     def __contains__(self, key: object) -> bool:
         if super().__contains__(key):
             return True
-        self._names.check(self._kinds[0], key)
+        if isinstance(key, str):  # None is the DC of a cluster that has not elected one.
+            self._checker.check(self._kinds[0], key)
         return False
 
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, dict):
+            return False
+        for key in other.keys() - self.keys():
+            self._checker.check(self._kinds[0], key)
+        for key, value in other.items():
+            if isinstance(value, str) and isinstance(super().get(key), _CheckedString) and self[key] != value:
+                self[key].check(value)
+        return dict(self) == dict(other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
     def get(self, key: str, default: Any = None) -> Any:
-        return self[key] if key in self else self._wrap(default)
+        if key in self:
+            return self[key]
+        return default if isinstance(default, str) else self._checker.wrap(default, *self._kinds[1:])
 
 
 class CheckedSession(Session):
-    """A fork whose `running` and `view` raise UnknownNameError when an invalid name is looked up."""
+    """A fork whose `running` and `view` raise an error when a goal looks up or compares with an invalid name."""
 
-    _names: ValidNames
+    _checker: _Checker
 
     @classmethod
-    def wrap(cls, session: Session, names: ValidNames) -> Self:
-        """Return a checked fork of the session."""
+    def wrap(cls, session: Session, names: ValidNames, predicate: Callable[..., object]) -> Self:
+        """Return a checked fork of the session to pass to the predicate."""
+        function = predicate.func if isinstance(predicate, partial) else predicate
         checked = object.__new__(cls)
-        vars(checked).update(vars(session.fork()), _names=names)
+        vars(checked).update(vars(session.fork()), _checker=_Checker(names, getattr(function, "__globals__", None)))
         return checked
 
     def fork(self, name: str = "") -> Self:
         """Return a fork that checks the same names."""
         duplicate = super().fork(name)
-        duplicate._names = self._names
+        duplicate._checker = self._checker
         return duplicate
 
     def running(self) -> dict[str, list[str]]:
         """Return where each primitive runs."""
-        return _CheckedDict(super().running(), self._names, "resource")
+        return _CheckedDict(super().running(), self._checker, ("resource", "node"))
 
     def view(self, node: str | None = None) -> ClusterStatus | None:
         """Return the cluster status as one node sees it."""
-        view = super().view(node)
+        view, wrap = super().view(node), self._checker.wrap
         if view is None:
             return None
         return replace(
             view,
-            nodes=_CheckedDict(view.nodes, self._names, "node"),
-            resources=_CheckedDict(view.resources, self._names, "resource", "node"),
-            failcounts=_CheckedDict(view.failcounts, self._names, "resource", "node"),
-            attributes=_CheckedDict(view.attributes, self._names, "node"),
+            dc=wrap(view.dc, "node"),
+            nodes=wrap(view.nodes, "node", "state"),
+            resources=wrap(view.resources, "resource", "node", "role"),
+            failcounts=wrap(view.failcounts, "resource", "node"),
+            attributes=wrap(view.attributes, "node"),
         )
-
-
-def check_literals(predicate: Callable[..., object], start: Session, names: ValidNames) -> None:
-    """Raise UnknownNameError if a string in the predicate's code looks like a misspelled name.
-
-    This finds names that are compared rather than looked up, as in ``nodes == ["nod2"]``.
-    """
-    cib = get_current_cib(start.world)
-    # Words such as "node" or an agent type can resemble names, but have their own meaning in the CIB.
-    words = {"node", "nodes", *re.findall(r"[\w.-]+", cib.text() if cib is not None else "")}
-    valid = [name.lower() for name in names.by_kind["subject"]]
-    for text in _list_strings(predicate):
-        is_candidate = re.fullmatch(r"[\w.-]+", text) and text not in words
-        if is_candidate and get_close_matches(text.lower(), valid, 1, MIN_SIMILARITY):
-            names.check("subject", text)
-
-
-def _list_strings(value: object) -> Iterator[str]:
-    """Yield the string constants of a function, including its defaults and the values that it has captured."""
-    children: Collection[object] = ()
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, tuple | list | frozenset):
-        children = value
-    elif isinstance(value, CodeType):
-        children = value.co_consts
-    elif isinstance(value, partial):
-        children = value.func, value.args, tuple(value.keywords.values())
-    elif code := getattr(value, "__code__", None):
-        captured = [cell.cell_contents for cell in getattr(value, "__closure__", None) or ()]
-        children = code, getattr(value, "__defaults__", None), [item for item in captured if isinstance(item, str)]
-    for child in children:
-        yield from _list_strings(child)

@@ -217,7 +217,7 @@ def _solve_online(question: ClusterQuestion, session: Session, _: Session | None
 
 def _solve_role(question: ClusterQuestion, session: Session, _: Session | None) -> str:
     view = session.view()
-    return view.resources[question.resource].get(question.node, "Stopped") if view else ""
+    return view.resources.get(question.resource, {}).get(question.node, "Stopped") if view else ""
 
 
 def _solve_fail_count(question: ClusterQuestion, session: Session, _: Session | None) -> str:

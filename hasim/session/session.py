@@ -832,7 +832,8 @@ class Session(VerbMixin):
         >>> Session("tutorial").apply(step.input.action).result.stdout
         'node2\n'
         """
-        data = dict(action) if isinstance(action, Mapping) else SessionInput(action).to_json()
+        data: Any = SessionInput(action).to_json() if isinstance(action, Action) else action
+        data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
         session_input = parse_input(data, self.machines)
         if self._group_start is not None:
             session_input = session_input.with_joined(len(self._steps) > self._group_start)

@@ -67,7 +67,19 @@ def test_verify_reports_defects(predicate: Any, solution: str, message: str) -> 
         (lambda s: s.running()["web"], "web"),
         (lambda s: s.running()["httpd"] == ["nod2"], "nod2"),
         (lambda s: "node3" not in s.running()["httpd"], "node3"),
-        (lambda s: s.history and s.running()["htpd"], "htpd"),
+        (lambda s: s.running()["httpd"] == ["server2"], "server2"),
+        (lambda s: s.running()["httpd"] != ["node2 "], "node2 "),
+        (lambda s: s.running()["httpd"] == ["vip"], "vip"),
+        (lambda s: "beta" in s.running()["httpd"], "beta"),
+        (lambda s: s.running()["httpd"][0] != "beta", "beta"),
+        (lambda s: sorted(s.running()["httpd"]) == ["beta"], "beta"),
+        (lambda s: any(node in ("node2", "beta") for node in s.running()["httpd"]), "beta"),
+        (lambda s: s.running()["httpd"] == "node2", "node2"),
+        (lambda s: s.view().dc == "beta", "beta"),
+        (lambda s: s.view().nodes["node1"] == "Standby", "Standby"),
+        (lambda s: s.view().resources["httpd"].get("node1") == "Master", "Master"),
+        (lambda s: s.view().resources["httpd"] == {"beta": "Started"}, "beta"),
+        (lambda s: s.view().resources["httpd"] == {"node1": "started"}, "started"),
         (lambda s: s.view("alpha").quorate, "alpha"),
         (lambda s: s.world.machines["alpha"].on, "alpha"),
         (lambda s: predicates.get_fail_count(s, "apache", "node1") == 0, "apache"),
@@ -84,6 +96,37 @@ def test_words_that_resemble_names_are_accepted() -> None:
     create_task(
         lambda s: s.view().nodes["node1"] == "online" and s.apply({"fault": "unplug", "node": "node1"})
     ).validate()
+
+
+@pytest.mark.parametrize(
+    "predicate",
+    [
+        lambda s: s.view().attributes["node1"].get("pingd") is None,
+        lambda s: "Web" not in s.run("node1", "echo httpd2").stdout,
+        lambda s: s.running()["httpd"][0] in s.run("node1", "echo on node1").stdout.split(),
+        lambda s: s.view().resources["httpd"].get("node2", "absent") == "absent",
+        lambda s: s.view().resources["httpd"] == {"node1": "Started"},
+        lambda s: s.running()["httpd"] == s.running()["vip"] != [],
+        lambda s: set(s.running()["ping"]) == {"node1", "node2"},
+        lambda s: s.power(s.running()["httpd"][0], on=False) or s.running()["httpd"] == ["node2"],
+        lambda s: s.standby(s.view().dc) or "standby" in s.view().nodes.values(),
+        lambda s: s.run(s.view().dc, "crm_mon -1").exit == 0 and s.dumps(),
+    ],
+)
+def test_correct_goal_is_met(predicate: Any) -> None:
+    task = create_task(predicate)
+    task.validate()
+    assert task.evaluate(Session("tutorial")).done
+
+
+def test_typo_is_reported_as_soon_as_the_goal_reaches_it() -> None:
+    with pytest.raises(ExerciseError, match="'htpd'"):
+        create_task(lambda s: s.history and s.running()["htpd"]).verify(SOLUTION)
+
+
+def test_typo_in_removes_is_an_error_for_the_author() -> None:
+    with pytest.raises(ExerciseError, match=r"removes.*'htpd'"):
+        create_task(removes=["htpd"]).validate()
 
 
 def test_missing_resource_or_cluster_only_fails_the_goal() -> None:
@@ -103,6 +146,13 @@ def test_missing_resource_or_cluster_only_fails_the_goal() -> None:
     for node in session.nodes:
         session.power(node, False)
     assert create_task(lambda s: s.view().quorate).evaluate(session).done is False
+
+
+@pytest.mark.parametrize("line", ["[1]", "null", '"settle"'])
+def test_submission_with_a_line_that_is_not_an_object_gets_a_remark(line: str) -> None:
+    task = create_task()
+    text = f"{task.setup.create_session(name=task.name).dumps()}{line}\n"
+    assert "line 2: an input must be an object" in grade_session("a", text, exercises=[task]).remark
 
 
 def test_goal_cannot_change_the_learners_session() -> None:

@@ -132,7 +132,9 @@ def parse_question(line: str, lang: str) -> ClusterQuestion:
 
 def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
     """Raise UsageError for an unknown node or resource, unless the cell mentions it and so may create it."""
-    resource, words = question.resource, re.findall(r"[\w.-]+", cell)
+    resource = question.resource
+    # A name that is already in use cannot become the name of something else.
+    words = set(re.findall(r"[\w.-]+", cell)) - {*session.nodes, *session.running()}
     try:
         if question.node and question.node not in words:
             check_name("node", question.node, session.machines, session.lang)

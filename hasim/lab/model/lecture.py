@@ -61,7 +61,10 @@ class LectureScene:
 def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
     """Split a script into scenes. Raises SessionError with the number of an invalid input."""
     scenes: list[LectureScene] = []
-    rows = [dict(row) for row in rows]
+    rows = list(rows)
+    for number, row in enumerate(rows, 1):
+        if not isinstance(row, Mapping):
+            raise SessionError(f'step {number}: a step must be an object such as {{"settle": true}}')
     has_notes = any("note" in row for row in rows)
     for number, row in enumerate(rows, 1):
         inputs = _parse_inputs(row, number, nodes)
@@ -82,7 +85,7 @@ def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> 
     try:
         parse_input(data, nodes)
     except SessionError as error:
-        raise SessionError(f"{number}: {error}") from None
+        raise SessionError(f"step {number}: {error}") from None
     return (data,)
 
 
@@ -90,7 +93,7 @@ def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
     note = row.get("note", "")
     if isinstance(note, str) or (isinstance(note, Mapping) and all(isinstance(text, str) for text in note.values())):
         return note
-    raise SessionError(f'{number}: "note" must be a string or a mapping from language to string, not {note!r}')
+    raise SessionError(f'step {number}: "note" must be a string or a mapping from language to string, not {note!r}')
 
 
 class Lecture:

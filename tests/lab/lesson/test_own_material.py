@@ -65,8 +65,11 @@ def test_demo_plays_a_saved_session_without_notes(tmp_path: Path) -> None:
     assert board.session.running()["httpd"] == ["node2"]
 
 
-def test_invalid_demo_is_rejected() -> None:
-    with pytest.raises(SessionError, match=r"2: .*'nod1'"):
+def test_invalid_demo_is_rejected(tmp_path: Path) -> None:
+    (path := tmp_path / "mine.jsonl").write_text(Session("tutorial").dumps() + "[1]\n", encoding="utf-8")
+    with pytest.raises(SessionError, match="step 1: a step must be an object"):
+        demo(path)
+    with pytest.raises(SessionError, match=r"step 2: .*'nod1'"):
         demo([{"at": "node1", "run": "ls"}, {"fault": "power-off", "node": "nod1"}])
     with pytest.raises(TypeError, match="list of dict"):
         demo(["crm_mon -1"])  # type: ignore[list-item]

@@ -179,6 +179,10 @@ def test_invalid_question_raises_before_the_cell_runs(
 def test_question_may_name_a_resource_that_the_cell_creates(start: Session) -> None:
     predict.check_names(ClusterQuestion("where", "db"), start, "crm configure primitive db Dummy")
     predict.check_names(ClusterQuestion("downtime", "web"), start, "")
+    for question in (ClusterQuestion("where", "node1"), ClusterQuestion("online", node="httpd")):
+        with pytest.raises(UsageError, match="Unknown"):
+            predict.check_names(question, start, "crm resource move httpd node1")
+    assert ClusterQuestion("role", "db", "node1").solve(start) == "Stopped"
 
 
 def test_prompt_counts_only_the_events_of_its_cell(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
