@@ -27,7 +27,6 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "agents": coverage.render_agents,
     "import-notes": coverage.render_import_notes,
     "tool-counts": coverage.render_tool_counts,
-    "unsupported": coverage.render_unsupported,
     "timelines": timelines.render_timelines,
     **{f"core-lessons-{lang}": partial(readme.render_lessons, True, lang) for lang in readme.READMES},
     **{f"optional-lessons-{lang}": partial(readme.render_lessons, False, lang) for lang in readme.READMES},

@@ -32,7 +32,12 @@ def _row(option: Option) -> str:
     value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
     short = [f"-{option.short}"] if option.short else []
     spellings = ", ".join(f"`{spelling}`" for spelling in (*short, *(f"--{long}{value}" for long in option.spellings)))
-    return f"| {spellings} | {_how(option)} | {option.help if option.modelled else ''} |"
+    return f"| {spellings} | {_how(option)} | {_format_sentence(option.help) if option.modelled else ''} |"
+
+
+def _format_sentence(text: str) -> str:
+    """Capitalize a help text and end it with a period."""
+    return f"{text[:1].upper()}{text[1:].removesuffix('.')}." if text else ""
 
 
 def _how(option: Option) -> str:
@@ -54,7 +59,11 @@ def _level(level: CommandLevel, path: str) -> Iterator[str]:
 
 def _crm_row(command: CrmCommand, path: str) -> str:
     others = f" (also {', '.join(f'`{alias}`' for alias in command.aliases)})" if command.aliases else ""
-    text = command.help.partition("\n")[0].replace("|", "\\|")
+    text = command.help.partition("\n")[0]
+    summary, _, usage = text.partition(": ")
+    has_usage = usage.partition(" ")[0] in (command.name, *command.aliases)
+    text = f"{_format_sentence(summary)} Usage: `{usage}`" if has_usage else _format_sentence(text)
+    text = text.replace("|", "\\|")
     typed = f"{path} {command.usage}".rstrip().replace("|", "\\|")
     return f"| `{typed}`{others} | {'yes' if command.modelled else '**no**'} | {text} |"
 
@@ -69,7 +78,7 @@ def render_pcs() -> Iterator[str]:
                 name for name in command.options if name not in ("-f", "--wait") and name not in command.arguments
             ]
             typed = " ".join(["pcs", words, command.arguments, *(f"[{name}]" for name in options)]).replace("|", "\\|")
-            text = " ".join(command.help.split()).replace("|", "\\|")
+            text = _format_sentence(" ".join(command.help.split())).replace("|", "\\|")
             yield f"| `{' '.join(typed.split())}` | {'yes' if command.modelled else '**no**'} | {text} |"
     for noun in NOT_MODELLED:
         yield f"| `pcs {noun} ...` | **no** | |"

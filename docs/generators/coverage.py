@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-import ast
 import re
 from collections import Counter
 from collections.abc import Iterator
 from importlib import import_module
 from inspect import getdoc
-from pathlib import Path
 
 from babel.messages.pofile import read_po
 
-import hasim
 from hasim.i18n import get_template, has_message
 from hasim.i18n.catalog import PO_FILES
 from hasim.pacemaker.agents import list_agents
@@ -24,7 +21,6 @@ from hasim.tools.tool_spec_registry import list_tools
 from tests.pacemaker.agents.real_agents import CASES
 from tests.support.conformance import load_baseline
 
-PACKAGE = Path(hasim.__file__).parent
 COMPARISONS = {
     "transition": "The transition summary",
     "actions": "Each action",
@@ -46,33 +42,6 @@ def render_suite() -> Iterator[str]:
 def cases() -> set[str]:
     """Return the suite cases that pass at least one check."""
     return {name for names in load_baseline().values() for name in names}
-
-
-def render_unsupported() -> Iterator[str]:
-    """Yield the features that the code reports as not simulated."""
-    features = {*_collect_unsupported("pacemaker"), *_collect_unsupported("tools", "linux", elements=True)}
-    yield from ("<!-- tested by: tests/test_docs.py -->", "```text")
-    yield from (feature for feature in sorted(features) if re.search(r"\w{3}", feature))
-    yield "```"
-
-
-def _collect_unsupported(*packages: str, elements: bool = False) -> Iterator[str]:
-    """Collect the arguments of `Unsupported` in the given packages, with the element concerned if there is one."""
-    for path in (path for package in packages for path in sorted((PACKAGE / package).rglob("*.py"))):
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Unsupported":
-                yield _feature(node.args[0]) + "".join(map(_element, node.args[1:2] if elements else []))
-
-
-def _feature(argument: ast.expr) -> str:
-    """Return the text of a string expression, with … for interpolated and non-literal parts."""
-    parts = argument.values if isinstance(argument, ast.JoinedStr) else [argument]
-    return "".join(str(part.value) if isinstance(part, ast.Constant) else "…" for part in parts)
-
-
-def _element(argument: ast.expr) -> str:
-    """Return the element to which a refusal is limited, if any."""
-    return " of a bundle" if isinstance(argument, ast.Constant) and argument.value == "bundle" else ""
 
 
 def render_agents() -> Iterator[str]:

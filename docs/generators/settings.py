@@ -12,21 +12,21 @@ from hasim.pacemaker.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, Set
 STATUSES = {
     SettingSupport.RECORDED: (
         "recorded",
-        "A recorded session in `tests/data` sets it, and hasim matches the results of real Pacemaker 2.1.5 nodes.",
+        "A recording in `tests/data` uses the setting, and hasim matches the results of real Pacemaker 2.1.5 nodes.",
     ),
     SettingSupport.SCHEDULER: (
         "scheduler",
-        "Only the scheduler reads it, and the scheduler is [verified](coverage.md#scheduler).",
+        "Only the scheduler reads the setting, and the scheduler is [verified](coverage.md#scheduler).",
     ),
-    SettingSupport.INFORMATIONAL: ("informational", "It has no effect in Pacemaker either."),
-    SettingSupport.UNVERIFIED: ("unverified", "It is simulated, but has not been compared with real nodes."),
+    SettingSupport.INFORMATIONAL: ("informational", "The setting has no effect in hasim or in Pacemaker."),
+    SettingSupport.UNVERIFIED: ("unverified", "The setting is simulated but has not been verified on real nodes."),
     SettingSupport.MINOR: (
         "not simulated (minor)",
-        "It matters only for diagnostics, access control, or overloaded and hung nodes.",
+        "The setting matters only for diagnostics, access control, or overloaded and hung nodes.",
     ),
     SettingSupport.IGNORED: (
         "not simulated",
-        "It can change placement or recovery, so the verdict of `hasim check` is inconclusive.",
+        "The setting can affect placement or recovery, so `hasim check` reports an inconclusive result.",
     ),
 }
 TITLES = {

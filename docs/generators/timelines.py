@@ -60,7 +60,7 @@ class IncidentTimeline:
 
 
 def web_on_node2() -> list[Data]:
-    """Moves the web group to node2 and leaves no constraint behind."""
+    """Move the web group to node2 and leave no constraint behind."""
     return [
         {"at": "node1", "run": "crm resource move web node2 force"},
         SETTLE,
@@ -82,10 +82,11 @@ FAIL_FAST: Data = {
     "at": "node2",
     "run": "echo PCMK_fail_fast=yes >> /etc/sysconfig/pacemaker; systemctl restart pacemaker",
 }
-FAILS = "monitor of httpd on node1 fails"
+FAILS = "The httpd monitor fails on node1"
 LOST_2 = "node1 detects the loss of node2"
 LOST_1 = "node2 detects the loss of node1"
 LEAD_2 = "node2 is elected DC"
+COMPLETED = {"start": "has started", "stop": "has stopped"}
 
 TIMELINES = (
     IncidentTimeline(
@@ -95,12 +96,12 @@ TIMELINES = (
         KILL_HTTPD,
         [
             TimelineEvent(FAILS, 5.06, 0, 10.2),
-            TimelineEvent("fail count of httpd on node1: 3", 5.07, 0, 0.2, FAILS),
-            TimelineEvent("stop of httpd on node1 begins", 5.11, 0, 0.3, FAILS),
-            TimelineEvent("stop of httpd on node1 succeeds", 8.27, 3.0, 3.7, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1 succeeds", 8.38, 0, 0.5, "stop of httpd on node1 succeeds"),
-            TimelineEvent("start of vip on node2 succeeds", 8.58, 0.1, 0.6, "stop of vip on node1 succeeds"),
-            TimelineEvent("start of httpd on node2 succeeds", 8.87, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("The fail count of httpd on node1 becomes 3", 5.07, 0, 0.2, FAILS),
+            TimelineEvent("httpd begins to stop on node1", 5.11, 0, 0.3, FAILS),
+            TimelineEvent("httpd has stopped on node1", 8.27, 3.0, 3.7, "httpd begins to stop on node1"),
+            TimelineEvent("vip has stopped on node1", 8.38, 0, 0.5, "httpd has stopped on node1"),
+            TimelineEvent("vip has started on node2", 8.58, 0.1, 0.6, "vip has stopped on node1"),
+            TimelineEvent("httpd has started on node2", 8.87, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -110,9 +111,9 @@ TIMELINES = (
         {"at": "node2", "run": "kill -9 $(pidof corosync)"},
         [
             TimelineEvent(LOST_2, 2.09, 1.9, 2.4),
-            TimelineEvent("start of vip on node1 begins", 3.14, 0, 1.4, LOST_2),
-            TimelineEvent("start of vip on node1 succeeds", 3.30, 0.1, 0.6, "start of vip on node1 begins"),
-            TimelineEvent("start of httpd on node1 succeeds", 3.61, 0.2, 1.6, "start of vip on node1 succeeds"),
+            TimelineEvent("vip begins to start on node1", 3.14, 0, 1.4, LOST_2),
+            TimelineEvent("vip has started on node1", 3.30, 0.1, 0.6, "vip begins to start on node1"),
+            TimelineEvent("httpd has started on node1", 3.61, 0.2, 1.6, "vip has started on node1"),
         ],
     ),
     IncidentTimeline(
@@ -123,9 +124,9 @@ TIMELINES = (
         [
             TimelineEvent(LOST_1, 2.15, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.16, 0, 0.3, LOST_1),
-            TimelineEvent("start of vip on node2 begins", 3.34, 0, 1.4, LOST_1),
-            TimelineEvent("start of vip on node2 succeeds", 3.48, 0.1, 0.6, "start of vip on node2 begins"),
-            TimelineEvent("start of httpd on node2 succeeds", 4.67, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("vip begins to start on node2", 3.34, 0, 1.4, LOST_1),
+            TimelineEvent("vip has started on node2", 3.48, 0.1, 0.6, "vip begins to start on node2"),
+            TimelineEvent("httpd has started on node2", 4.67, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -134,12 +135,12 @@ TIMELINES = (
         [],
         {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
         [
-            TimelineEvent("default_ping_set of node1: 0", 21.94, 15, 25),
-            TimelineEvent("stop of httpd on node1 begins", 21.96, 0, 0.3, "default_ping_set of node1: 0"),
-            TimelineEvent("stop of httpd on node1 succeeds", 24.12, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1 succeeds", 24.25, 0, 0.5, "stop of httpd on node1 succeeds"),
-            TimelineEvent("start of vip on node2 succeeds", 24.48, 0.1, 0.6, "stop of vip on node1 succeeds"),
-            TimelineEvent("start of httpd on node2 succeeds", 24.96, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("default_ping_set on node1 becomes 0", 21.94, 15, 25),
+            TimelineEvent("httpd begins to stop on node1", 21.96, 0, 0.3, "default_ping_set on node1 becomes 0"),
+            TimelineEvent("httpd has stopped on node1", 24.12, 2.0, 2.5, "httpd begins to stop on node1"),
+            TimelineEvent("vip has stopped on node1", 24.25, 0, 0.5, "httpd has stopped on node1"),
+            TimelineEvent("vip has started on node2", 24.48, 0.1, 0.6, "vip has stopped on node1"),
+            TimelineEvent("httpd has started on node2", 24.96, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -149,14 +150,16 @@ TIMELINES = (
         KILL_HTTPD,
         [
             TimelineEvent(FAILS, 9.82, 0, 10.2),
-            TimelineEvent("stop of httpd on node1 begins", 9.89, 0, 0.3, FAILS),
-            TimelineEvent("stop of httpd on node1 succeeds", 13.43, 3.0, 3.7, "stop of httpd on node1 begins"),
-            TimelineEvent("start of httpd on node1 begins", 13.43, 0, 0.2, "stop of httpd on node1 succeeds"),
-            TimelineEvent("start of httpd on node1 fails", 33.48, 20, 20.2, "start of httpd on node1 begins"),
-            TimelineEvent("fail count of httpd on node1: INFINITY", 33.51, 0, 0.2, "start of httpd on node1 fails"),
-            TimelineEvent("stop of vip on node1 succeeds", 33.96, 0, 1.0, "start of httpd on node1 fails"),
-            TimelineEvent("start of vip on node2 succeeds", 34.49, 0.1, 0.8, "stop of vip on node1 succeeds"),
-            TimelineEvent("start of httpd on node2 succeeds", 35.15, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("httpd begins to stop on node1", 9.89, 0, 0.3, FAILS),
+            TimelineEvent("httpd has stopped on node1", 13.43, 3.0, 3.7, "httpd begins to stop on node1"),
+            TimelineEvent("httpd begins to start on node1", 13.43, 0, 0.2, "httpd has stopped on node1"),
+            TimelineEvent("httpd fails to start on node1", 33.48, 20, 20.2, "httpd begins to start on node1"),
+            TimelineEvent(
+                "The fail count of httpd on node1 becomes INFINITY", 33.51, 0, 0.2, "httpd fails to start on node1"
+            ),
+            TimelineEvent("vip has stopped on node1", 33.96, 0, 1.0, "httpd fails to start on node1"),
+            TimelineEvent("vip has started on node2", 34.49, 0.1, 0.8, "vip has stopped on node1"),
+            TimelineEvent("httpd has started on node2", 35.15, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -166,12 +169,12 @@ TIMELINES = (
         {"at": "node1", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
             TimelineEvent(LEAD_2, 0.01, 0, 0.3),
-            TimelineEvent("node1 joins", 1.19, 0.9, 3, LEAD_2),
-            TimelineEvent("stop of httpd on node1 begins", 1.60, 0.2, 2.6, "node1 joins"),
-            TimelineEvent("stop of httpd on node1 succeeds", 3.72, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1 succeeds", 3.90, 0, 0.5, "stop of httpd on node1 succeeds"),
-            TimelineEvent("start of vip on node2 succeeds", 4.19, 0.1, 0.6, "stop of vip on node1 succeeds"),
-            TimelineEvent("start of httpd on node2 succeeds", 4.45, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("node1 joins the cluster", 1.19, 0.9, 3, LEAD_2),
+            TimelineEvent("httpd begins to stop on node1", 1.60, 0.2, 2.6, "node1 joins the cluster"),
+            TimelineEvent("httpd has stopped on node1", 3.72, 2.0, 2.5, "httpd begins to stop on node1"),
+            TimelineEvent("vip has stopped on node1", 3.90, 0, 0.5, "httpd has stopped on node1"),
+            TimelineEvent("vip has started on node2", 4.19, 0.1, 0.6, "vip has stopped on node1"),
+            TimelineEvent("httpd has started on node2", 4.45, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -181,10 +184,10 @@ TIMELINES = (
         {"at": "node2", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
             TimelineEvent("node2 resets itself", 0.03, 0, 0.3),
-            TimelineEvent("start of vip on node1 begins", 0.09, 0, 1.4),
-            TimelineEvent("start of vip on node1 succeeds", 0.25, 0.1, 0.6, "start of vip on node1 begins"),
+            TimelineEvent("vip begins to start on node1", 0.09, 0, 1.4),
+            TimelineEvent("vip has started on node1", 0.25, 0.1, 0.6, "vip begins to start on node1"),
             TimelineEvent(LOST_2, 2.24, 1.9, 2.5),
-            TimelineEvent("start of httpd on node1 succeeds", 2.61, 0.2, 1.6, LOST_2),
+            TimelineEvent("httpd has started on node1", 2.61, 0.2, 1.6, LOST_2),
         ],
     ),
     IncidentTimeline(
@@ -196,9 +199,9 @@ TIMELINES = (
             TimelineEvent(LOST_2, 2.10, 1.9, 2.4),
             TimelineEvent(LOST_1, 2.10, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.10, 0, 0.3, LOST_1),
-            TimelineEvent("start of vip on node2 begins", 2.21, 0, 1.4, LOST_1),
-            TimelineEvent("start of vip on node2 succeeds", 2.41, 0.1, 0.6, "start of vip on node2 begins"),
-            TimelineEvent("start of httpd on node2 succeeds", 3.65, 0.2, 1.6, "start of vip on node2 succeeds"),
+            TimelineEvent("vip begins to start on node2", 2.21, 0, 1.4, LOST_1),
+            TimelineEvent("vip has started on node2", 2.41, 0.1, 0.6, "vip begins to start on node2"),
+            TimelineEvent("httpd has started on node2", 3.65, 0.2, 1.6, "vip has started on node2"),
         ],
     ),
     IncidentTimeline(
@@ -214,13 +217,13 @@ TIMELINES = (
         HEAL,
         [
             TimelineEvent("node1 detects that node2 has joined", 0.10, 0, 0.6),
-            TimelineEvent("stop of httpd on node1 begins", 0.38, 0.1, 1.5, "node1 detects that node2 has joined"),
-            TimelineEvent("stop of httpd on node1 succeeds", 2.52, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of httpd on node2 succeeds", 4.72, 0, 2.5, "stop of httpd on node1 succeeds"),
-            TimelineEvent("stop of vip on node1 succeeds", 4.86, 0, 0.5, "stop of httpd on node2 succeeds"),
-            TimelineEvent("stop of vip on node2 succeeds", 5.06, 0, 0.5, "stop of vip on node1 succeeds"),
-            TimelineEvent("start of vip succeeds", 5.24, 0.1, 0.6, "stop of vip on node2 succeeds"),
-            TimelineEvent("start of httpd succeeds", 6.63, 0.2, 1.6, "start of vip succeeds"),
+            TimelineEvent("httpd begins to stop on node1", 0.38, 0.1, 1.5, "node1 detects that node2 has joined"),
+            TimelineEvent("httpd has stopped on node1", 2.52, 2.0, 2.5, "httpd begins to stop on node1"),
+            TimelineEvent("httpd has stopped on node2", 4.72, 0, 2.5, "httpd has stopped on node1"),
+            TimelineEvent("vip has stopped on node1", 4.86, 0, 0.5, "httpd has stopped on node2"),
+            TimelineEvent("vip has stopped on node2", 5.06, 0, 0.5, "vip has stopped on node1"),
+            TimelineEvent("vip has started", 5.24, 0.1, 0.6, "vip has stopped on node2"),
+            TimelineEvent("httpd has started", 6.63, 0.2, 1.6, "vip has started"),
         ],
     ),
     IncidentTimeline(
@@ -232,11 +235,11 @@ TIMELINES = (
             TimelineEvent(LOST_2, 2.04, 1.9, 2.4),
             TimelineEvent(LOST_1, 2.05, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.05, 0, 0.3, LOST_1),
-            TimelineEvent("stop of httpd on node1 begins", 2.09, 0, 1.4, LOST_2),
-            TimelineEvent("stop of ping on node2 succeeds", 2.17, 0, 1.6, LOST_1),
-            TimelineEvent("stop of httpd on node1 succeeds", 4.19, 2.0, 2.5, "stop of httpd on node1 begins"),
-            TimelineEvent("stop of vip on node1 succeeds", 4.25, 0, 0.5, "stop of httpd on node1 succeeds"),
-            TimelineEvent("stop of ping on node1 succeeds", 4.29, 0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("httpd begins to stop on node1", 2.09, 0, 1.4, LOST_2),
+            TimelineEvent("ping has stopped on node2", 2.17, 0, 1.6, LOST_1),
+            TimelineEvent("httpd has stopped on node1", 4.19, 2.0, 2.5, "httpd begins to stop on node1"),
+            TimelineEvent("vip has stopped on node1", 4.25, 0, 0.5, "httpd has stopped on node1"),
+            TimelineEvent("ping has stopped on node1", 4.29, 0, 2.5, "httpd begins to stop on node1"),
         ],
         strict=False,
     ),
@@ -249,25 +252,24 @@ def format_label(record: EventRecord) -> list[str]:
     node = record.node
     match record:
         case MonitorFailureRecord():
-            return [f"monitor of {record.resource} on {node} fails"]
+            return [f"The {record.resource} monitor fails on {node}"]
         case FailCountRecord():
-            value = record.value
-            return [f"fail count of {record.resource} on {node}: {'INFINITY' if value >= 1_000_000 else value}"]
+            value = "INFINITY" if record.value >= 1_000_000 else record.value
+            return [f"The fail count of {record.resource} on {node} becomes {value}"]
         case OperationStartRecord():
-            return [f"{record.operation} of {record.resource} on {node} begins"]
-        case OperationRecord() if record.interval == 0:
-            end = " fails" if record.failed else " succeeds"
-            did = f"{record.operation} of {record.resource}"
-            return [f"{did} on {node}{end}", f"{did}{end}"]
+            return [f"{record.resource} begins to {record.operation} on {node}"]
+        case OperationRecord() if record.operation in COMPLETED:
+            outcome = f"fails to {record.operation}" if record.failed else COMPLETED[record.operation]
+            return [f"{record.resource} {outcome} on {node}", f"{record.resource} {outcome}"]
         case AttributeRecord():
-            return [f"{record.name} of {node}: {record.value}"]
+            return [f"{record.name} on {node} becomes {record.value}"]
         case MembershipRecord():
             lost = [f"{node} detects the loss of {peer}" for peer in record.left]
             return lost + [f"{node} detects that {peer} has joined" for peer in record.joined]
         case DcElectionRecord():
             return [f"{record.dc} is elected DC"]
         case JoinRecord():
-            return [f"{node} joins"]
+            return [f"{node} joins the cluster"]
         case PanicRecord():
             return [f"{node} resets itself"]
     return []

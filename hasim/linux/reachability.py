@@ -72,7 +72,7 @@ def is_internet_host(stage: MutableWorld, node: str, host: str) -> bool:
 def reject_internet_host(stage: MutableWorld, node: str, host: str) -> None:
     """Raise Unsupported for an external host."""
     if is_external_host(stage, node, host):
-        raise Unsupported(f"DNS and Internet access ({host} is not a simulated host)")
+        raise Unsupported(f"DNS and internet access ({host} is not a simulated host)")
 
 
 def lookup_hosts_file(stage: MutableWorld, node: str, host: str) -> str | None:

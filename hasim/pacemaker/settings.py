@@ -116,7 +116,7 @@ _PROPERTIES = (
     *_list_recorded(
         "watchdog-without-sbd",
         "stonith-watchdog-timeout have-watchdog",
-        "Recorded only without SBD; a reset by the watchdog has not been compared with real nodes.",
+        "The recording does not use SBD, so watchdog resets have not been verified on real nodes.",
     ),
     *_list_recorded("real-sessions/orphans", "stop-orphan-resources"),
     *_list_recorded("real-sessions/properties", "placement-strategy symmetric-cluster"),
@@ -125,17 +125,21 @@ _PROPERTIES = (
     *_list_recorded("recorded-sessions/maintenance", "maintenance-mode"),
     *_list_recorded("recorded-sessions/quorum-stop", "no-quorum-policy=stop"),
     *_list_recorded("daemon-sessions/suicide-split", "no-quorum-policy=suicide"),
-    *_list_settings(_UNVERIFIED, "no-quorum-policy=fence", "The name of `suicide` in Pacemaker 3.0."),
+    *_list_settings(_UNVERIFIED, "no-quorum-policy=fence", "Pacemaker 3.0 uses this name for `suicide`."),
     *_list_recorded("daemon-sessions/shutdown-lock-refresh", "shutdown-lock"),
     *_list_recorded("daemon-sessions/shutdown-lock-limit", "shutdown-lock-limit"),
     *_list_settings(_SCHEDULER, "cluster-name", "The value of `#cluster-name` in rules."),
     *_list_settings(_SCHEDULER, "fence-remote-without-quorum node-pending-timeout"),
-    *_list_settings(_INFORMATIONAL, "dc-version cluster-infrastructure", "Written by the cluster."),
-    *_list_settings(_INFORMATIONAL, "last-lrm-refresh", "Like any change, a new value starts a transition."),
+    *_list_settings(
+        _INFORMATIONAL, "dc-version cluster-infrastructure", "The cluster sets this property automatically."
+    ),
+    *_list_settings(
+        _INFORMATIONAL, "last-lrm-refresh", "Like any configuration change, a new value starts a transition."
+    ),
     *_list_settings(_INFORMATIONAL, "expected-quorum-votes", "Not used with Corosync 2 or later."),
     *_list_settings(_UNVERIFIED, "fence-reaction=panic", "The node resets itself."),
-    *_list_settings(_MINOR, "cluster-delay", "The DC never gives up waiting for a result.", "60s"),
-    *_list_settings(_MINOR, "cluster-ipc-limit", "Messages between daemons never queue up.", "500"),
+    *_list_settings(_MINOR, "cluster-delay", "The DC waits indefinitely for the result of an action.", "60s"),
+    *_list_settings(_MINOR, "cluster-ipc-limit", "Messages between daemons are never queued.", "500"),
     *_list_settings(_MINOR, "election-timeout", _NO_TIMEOUT, "2min"),
     *_list_settings(_MINOR, "join-integration-timeout crmd-integration-timeout", _NO_TIMEOUT, "3min"),
     *_list_settings(_MINOR, "join-finalization-timeout crmd-finalization-timeout", _NO_TIMEOUT, "30min"),
@@ -179,7 +183,7 @@ _RESOURCE_META = (
     *_list_settings(
         _UNVERIFIED,
         "remote-node remote-addr remote-port remote-connect-timeout container-attribute-target=host",
-        "The real test nodes cannot run virtual machines or containers.",
+        "The nodes used for the recordings cannot run virtual machines or containers.",
     ),
     *_list_settings(_SCHEDULER, "container-attribute-target"),
     *_list_settings(_IGNORED, "restart-type", _REMOVED_IN_3, "ignore"),

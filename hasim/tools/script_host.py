@@ -110,7 +110,7 @@ class _Journal:
         entry = self.entries[self.position]
         self.position += 1
         if entry.label != label:
-            raise Unsupported("a script that is changed while it runs")
+            raise Unsupported("changing a script while it is running")
         if entry.error is not None:
             raise entry.error.with_traceback(None)
         value: T = entry.value

@@ -27,7 +27,7 @@ def expr(context: MachineContext, arguments: list[str]) -> int:
     if word := next((word for word in arguments if word in _UNSUPPORTED), None):
         raise Unsupported(f"expr with '{word}'")
     if len(arguments) > _MAX_LENGTH or sum(len(word) for word in arguments if _INTEGER.fullmatch(word)) > _MAX_LENGTH:
-        raise Unsupported("expr with an expression this long")
+        raise Unsupported("very long expressions in expr")
     words = list(arguments)
     value = _evaluate(words, 0)
     if words:

@@ -223,7 +223,7 @@ def _remove(context: MachineContext, parsed: ParsedOptions, operand: str, force:
         return 1
     if "i" in parsed and not force:
         if entry.kind is not FileType.FILE:
-            raise Unsupported("rm -i with anything but regular files")
+            raise Unsupported("rm -i with anything other than regular files")
         if not _confirm(context, f"rm: remove regular {'' if entry.size else 'empty '}file {shown}? "):
             return 0
     context.disk.change(tree.remove_tree(path) if recursive else tree.remove(path))

@@ -95,7 +95,7 @@ INVALID = "environment is invalid, resource considered stopped"
 
 @register_agent("ocf:heartbeat:apache")
 class Apache(ResourceAgent):
-    """ocf:heartbeat:apache: the web server, monitored by its pid file and its status page."""
+    """ocf:heartbeat:apache: the web server, monitored through its PID file and its status page."""
 
     fits_any_server = False
     parameters = (

@@ -17,7 +17,7 @@ COLLISION = "alternate universe collision"
 
 @register_agent("ocf:pacemaker:Dummy")
 class Dummy(ResourceAgent):
-    """ocf:pacemaker:Dummy: a resource that is only a state file. Deleting the file makes it fail."""
+    """ocf:pacemaker:Dummy: a test resource that consists of a state file. It fails if the file is deleted."""
 
     directory = "/run"
     drops_instance_number = True
@@ -119,7 +119,7 @@ class Dummy(ResourceAgent):
 
 @register_agent("ocf:heartbeat:Dummy")
 class HeartbeatDummy(Dummy):
-    """ocf:heartbeat:Dummy: a state file, in a different location from that of the Pacemaker Dummy agent."""
+    """ocf:heartbeat:Dummy: the same as `ocf:pacemaker:Dummy`, but with its state file in a different location."""
 
     directory = "/run/resource-agents"
     drops_instance_number = False

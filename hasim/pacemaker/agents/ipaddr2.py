@@ -38,7 +38,7 @@ def _select_instance(parameters: Mapping[str, str], resource: str) -> tuple[Mapp
 
 @register_agent("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 class IPaddr2(ResourceAgent):
-    """ocf:heartbeat:IPaddr2: an additional address on an interface. Duplicates on other machines are not detected."""
+    """ocf:heartbeat:IPaddr2: an additional address on an interface. Duplicate addresses are not detected."""
 
     parameters = ("ip", "nic", "cidr_netmask", "broadcast", "iflabel", "arp_count", "arp_interval", "arp_bg")
 

@@ -52,7 +52,7 @@ def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
 
 @register_agent("ocf:pacemaker:ping")
 class Ping(ResourceAgent):
-    """ocf:pacemaker:ping: stores the number of reachable hosts in a node attribute. A count of 0 is not a failure."""
+    """ocf:pacemaker:ping: a node attribute that counts the reachable hosts. A count of 0 is not a failure."""
 
     wide = True
     parameters = (

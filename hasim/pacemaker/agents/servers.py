@@ -88,7 +88,7 @@ class PidFileAgent(ResourceAgent):
 
 @register_agent("ocf:heartbeat:nginx")
 class NginxAgent(PidFileAgent):
-    """ocf:heartbeat:nginx: the web server, monitored by its pid file and, at depth 10, by its status page."""
+    """ocf:heartbeat:nginx: the web server, monitored through its PID file and, at depth 10, its status page."""
 
     program = "/usr/sbin/nginx"
 
@@ -156,7 +156,7 @@ class HaproxyAgent(PidFileAgent):
 
 @register_agent("ocf:heartbeat:mysql", "ocf:heartbeat:mariadb", "ocf:heartbeat:galera")
 class MysqlAgent(StubAgent):
-    """A MariaDB or MySQL server with its data directory. Instances are promoted, but do not replicate."""
+    """A MariaDB or MySQL server with its data directory. Instances can be promoted but do not replicate."""
 
     fits_any_server = False
 

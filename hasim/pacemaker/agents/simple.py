@@ -119,7 +119,7 @@ class MailTo(StateFileAgent):
 
 @register_agent("ocf:heartbeat:Delay")
 class DelayAgent(StateFileAgent):
-    """ocf:heartbeat:Delay: each action takes a configurable number of seconds."""
+    """ocf:heartbeat:Delay: a test resource whose actions take a configurable number of seconds."""
 
     file_name = "Delay_{resource}"
     parameters = ("startdelay", "stopdelay", "mondelay")

@@ -50,7 +50,7 @@ STATUS_OPTIONS = {
 
 @ROOT.command("status", "[args ...]")
 def show_status(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the cluster status; accepts crm_mon options or their names: bynode, inactive, ops, timing, failcounts"""
+    """show the cluster status: status [CRM_MON_OPTION|bynode|inactive|ops|timing|failcounts]..."""
     shows_more = not shell.context.dialect.has_crmsh_2
     chosen = [STATUS_OPTIONS.get(argument, argument) for argument in arguments] or ["-r"] * shows_more
     pending = ["-j"] * shows_more

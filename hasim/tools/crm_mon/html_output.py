@@ -50,7 +50,7 @@ _STYLE = """\
 def render_html(report: StatusReport) -> str:
     """Render the HTML page. Raises Unsupported if it would include a fencing history."""
     if build_failed_fencing(report) or build_fencing_history(report):
-        raise Unsupported("fencing history on a web page", "crm_mon", "")
+        raise Unsupported("the fencing history in HTML output", "crm_mon", "")
     body = [make_element("li", format_pacemakerd_status(report.launcher, report.checked))] if report.checked else []
     body += [item for make in _SECTIONS for item in make(report)]
     return wrap_page(report.screen, body, report.style.dialect)

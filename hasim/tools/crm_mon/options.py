@@ -58,7 +58,11 @@ _OPTIONS = (
     Option("detail", "R", "show-detail", help="show node IDs and every clone instance"),
     Option("simple", "s", "simple-status", help="print a one-line status for a monitoring system"),
     Option(
-        "bans", "L", "neg-locations", OptionArity.MAYBE, help="show negative location constraints [with this prefix]"
+        "bans",
+        "L",
+        "neg-locations",
+        OptionArity.MAYBE,
+        help="show negative location constraints, optionally filtered by ID prefix",
     ),
     Option("tickets", "c", "tickets", help="show tickets"),
     Option("no-curses", "N", "disable-ncurses", help="use plain text (always the case in hasim)", idle=True),
@@ -68,7 +72,7 @@ _OPTIONS = (
         "m",
         "fence-history",
         OptionArity.MAYBE,
-        help="fencing history level: 0 off, 1 failed and pending, 3 all",
+        help="fencing history to show: 0 (none), 1 (failed and pending), or 3 (all)",
     ),
     Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read a CIB file (- for standard input)"),
     Option("include", "I", "include", OptionArity.VALUE, help="additional sections to show"),
@@ -85,7 +89,7 @@ _OPTIONS = (
     ),
     Option("html-title", "", "html-title", OptionArity.VALUE, help="title of the HTML output"),
     Option("xml", "X", "as-xml", help="same as --output-as=xml"),
-    Option("pending", "j", "pending", help="show pending operations (the default, except in 1.1)", idle=True),
+    Option("pending", "j", "pending", help="show pending operations (the default, except in dialect 1.1)", idle=True),
     *(replace(QUIET, short="Q"), VERBOSE, VERSION, HELP, PLAIN_FORMAT[-1]),
     *make_unsupported_options(
         "d", "daemonize", "p=", "pid-file=", "E=", "external-agent=", "e=", "external-recipient="

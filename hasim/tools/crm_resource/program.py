@@ -35,7 +35,9 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
         query.list_providers,
     ),
     (
-        Option("list-agents", "", "list-agents", _VALUE, help="list the agents of a standard[:provider]"),
+        Option(
+            "list-agents", "", "list-agents", _VALUE, help="list the agents of a standard, given as STANDARD[:PROVIDER]"
+        ),
         query.list_agents,
     ),
     (
@@ -57,7 +59,10 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
         lambda run: query.query_xml(run, raw=True),
     ),
     (Option("get-parameter", "g", "get-parameter", _VALUE, help="show a parameter's value"), get_parameter),
-    (Option("get-property", "G", "get-property", _VALUE, help="show a property of the element"), get_property),
+    (
+        Option("get-property", "G", "get-property", _VALUE, help="show an attribute of the resource's XML element"),
+        get_property,
+    ),
     (Option("locate", "W", "locate", help="show where a resource is active"), query.locate),
     (
         Option("constraints", "a", "constraints", help="show a resource's location and colocation constraints"),
@@ -72,7 +77,12 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     (Option("refresh", "R", "refresh", help="clear the operation history and probe again", old=("reprobe",)), refresh),
     (Option("set-parameter", "p", "set-parameter", _VALUE, help="set a parameter (with -v)"), set_parameter),
     (Option("delete-parameter", "d", "delete-parameter", _VALUE, help="delete a parameter"), delete_parameter),
-    (Option("set-property", "S", "set-property", _VALUE, help="set a property of the element (with -v)"), set_property),
+    (
+        Option(
+            "set-property", "S", "set-property", _VALUE, help="set an attribute of the resource's XML element (with -v)"
+        ),
+        set_property,
+    ),
     (Option("move", "M", "move", help="move a resource by creating a constraint"), move),
     (Option("ban", "B", "ban", help="ban a resource from a node"), ban),
     (Option("clear", "U", "clear", help="remove the constraints created by move and ban", old=("un-move",)), clear),
@@ -82,12 +92,22 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
     (Option("wait", "", "wait", help="wait until the cluster settles"), wait_until_stable),
     (Option("digests", "", "digests", help="show the digests of a resource's parameters on a node"), show_digests),
     (
-        Option("validate", "", "validate", _MAYBE, help="run the agent's parameter validation [at this level]"),
+        Option(
+            "validate",
+            "",
+            "validate",
+            _MAYBE,
+            help="run the agent's parameter validation, optionally at this check level",
+        ),
         lambda run: execute(run, "validate"),
     ),
     (
         Option(
-            "force-check", "", "force-check", _MAYBE, help="run the agent's monitor action on this node [at this level]"
+            "force-check",
+            "",
+            "force-check",
+            _MAYBE,
+            help="run the agent's monitor action on this node, optionally at this check level",
         ),
         lambda run: execute(run, "force-check"),
     ),
@@ -113,7 +133,7 @@ COMMANDS: tuple[tuple[Option, Callable[[invocation.Invocation], int]], ...] = (
             "",
             "show-metadata",
             _VALUE,
-            help="report a missing agent; the metadata of real agents is not simulated",
+            help="report whether the agent is missing (its metadata is not simulated)",
         ),
         query.show_metadata,
     ),
@@ -126,13 +146,13 @@ _OPTIONS = (
     Option("node", "N", "node", _VALUE, help="node name"),
     Option("host", "H", "host-uname", _VALUE, help="node name (legacy option)"),
     Option("parameter-value", "v", "parameter-value", _VALUE, help="value for -p"),
-    Option("resource-type", "t", "resource-type", _VALUE, help="element type, for -D"),
+    Option("resource-type", "t", "resource-type", _VALUE, help="element type (with -D)"),
     Option("meta", "m", "meta", help="use a meta-attribute (with -p, -g, or -d)"),
     Option("utilization", "z", "utilization", help="use a utilization attribute (with -p, -g, or -d)"),
     Option("set-name", "s", "set-name", _VALUE, help="ID of the attribute set"),
     Option("nvpair", "i", "nvpair", _VALUE, help="ID of the attribute"),
     Option("operation", "n", "operation", _VALUE, help="operation to clean up (with -C)"),
-    Option("interval", "I", "interval", _VALUE, help="interval of that operation"),
+    Option("interval", "I", "interval", _VALUE, help="interval of the operation selected with -n"),
     Option("lifetime", "u", "lifetime", _VALUE, help="lifetime of the constraint (ISO 8601 duration)"),
     Option("promoted", "", "promoted", help="apply only to the promoted role", more=("master",)),
     Option("expired", "e", "expired", help="remove only expired constraints (with -U)"),

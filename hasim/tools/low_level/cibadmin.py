@@ -43,7 +43,7 @@ TOOL = ToolSpec(
         Option("xpath", "A", "xpath", OptionArity.VALUE, help="XPath expression (with -Q, -D, -R, or -M)"),
         Option("node-path", "e", "node-path", help="show the paths of the matches (with -Q and -A)"),
         Option("no-children", "n", "no-children", help="omit child elements (with -Q)"),
-        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="the XML to use"),
+        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="XML to use"),
         Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read the XML from a file"),
         Option("xml-pipe", "p", "xml-pipe", help="read the XML from standard input"),
         Option("allow-create", "c", "allow-create", help="create the element if it does not exist (with -M)"),
@@ -51,7 +51,12 @@ TOOL = ToolSpec(
         Option("local", "l", "local", help="use the local copy of the CIB (always the case in hasim)", idle=True),
         Option("sync", "s", "sync-call", help="wait for the result (always the case in hasim)", idle=True),
         Option(
-            "timeout", "t", "timeout", OptionArity.VALUE, help="time to wait (hasim responds immediately)", idle=True
+            "timeout",
+            "t",
+            "timeout",
+            OptionArity.VALUE,
+            help="maximum time to wait (hasim responds immediately)",
+            idle=True,
         ),
         Option("user", "U", "user", OptionArity.VALUE, help="act as this user (ACLs are not enforced)", idle=True),
         Option("md5-sum", "5", "md5-sum", help="print the on-disk digest of the XML"),

@@ -13,9 +13,9 @@ TOOL = ToolSpec(
     "Compare two configurations, or apply a patch to one.",
     (
         Option("original", "o", "original", OptionArity.VALUE, help="file with the original XML"),
-        Option("original-string", "O", "original-string", OptionArity.VALUE, help="the original XML as a string"),
+        Option("original-string", "O", "original-string", OptionArity.VALUE, help="original XML as a string"),
         Option("new", "n", "new", OptionArity.VALUE, help="file with the new XML"),
-        Option("new-string", "N", "new-string", OptionArity.VALUE, help="the new XML as a string"),
+        Option("new-string", "N", "new-string", OptionArity.VALUE, help="new XML as a string"),
         Option("patch", "p", "patch", OptionArity.VALUE, help="file with a patch to apply to the original"),
         Option("cib", "c", "cib", help="compare as CIBs and include a digest of the result"),
         Option("stdin", "s", "stdin", help="read the original XML from standard input"),
@@ -65,7 +65,7 @@ def _read_input(
 def _compare(old: Element, new: Element, parsed: ParsedArgs) -> Element | None:
     release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdigit())
     if release < _VERSION_2 and old != new:
-        raise Unsupported("differences in the format of CIBs before feature set 3.0.9", old.tag, "")
+        raise Unsupported("comparing CIBs with a feature set older than 3.0.9", old.tag, "")
     patch = create_patchset(old, new, versions="no-version" not in parsed)
     if patch is None or "cib" not in parsed:
         return patch

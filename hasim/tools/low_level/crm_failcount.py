@@ -23,7 +23,7 @@ TOOL = ToolSpec(
         Option("resource", "r", "resource", OptionArity.VALUE, help="resource name"),
         Option("node", "N", "node", OptionArity.VALUE, help="node name"),
         Option("operation", "n", "operation", OptionArity.VALUE, help="apply only to this operation"),
-        Option("interval", "I", "interval", OptionArity.VALUE, help="interval of that operation"),
+        Option("interval", "I", "interval", OptionArity.VALUE, help="interval of the operation selected with -n"),
         Option(
             "update", "v", "update", OptionArity.VALUE, help="set the fail count; only 0 is allowed (same as --delete)"
         ),

@@ -20,7 +20,7 @@ TOOL = ToolSpec(
         Option("check", "c", "check", help="check rules"),
         Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="use this configuration (- for standard input)"),
         Option("date", "d", "date", OptionArity.VALUE, help="evaluate the rules at this date and time"),
-        Option("rule", "r", "rule", OptionArity.VALUE, help="rule ID; repeatable"),
+        Option("rule", "r", "rule", OptionArity.VALUE, help="rule ID (can be given more than once)"),
     ),
 )
 _OK, _EXPIRED, _EARLY, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3

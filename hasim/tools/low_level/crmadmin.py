@@ -21,7 +21,12 @@ TOOL = ToolSpec(
         Option("nodes", "N", "nodes", OptionArity.MAYBE, help="list all nodes, or the nodes of one type"),
         Option("pacemakerd", "P", "pacemakerd", help="show the state of the local pacemakerd"),
         Option(
-            "timeout", "t", "timeout", OptionArity.VALUE, help="time to wait (hasim responds immediately)", idle=True
+            "timeout",
+            "t",
+            "timeout",
+            OptionArity.VALUE,
+            help="maximum time to wait (hasim responds immediately)",
+            idle=True,
         ),
         Option("bash", "B", "bash-export", help="print shell export commands (with -N)"),
         *(QUIET, VERBOSE, VERSION, HELP, *FORMAT),

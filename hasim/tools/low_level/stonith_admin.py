@@ -58,12 +58,8 @@ TOOL = ToolSpec(
             "broadcast", "b", "broadcast", help="collect the history from all nodes first (with --history)", idle=True
         ),
         Option("as-node-id", "n", "as-node-id", help="specify the host by its node ID (with --last)"),
-        Option(
-            "metadata", "M", "metadata", help="report a missing agent; the metadata of real agents is not simulated"
-        ),
-        Option(
-            "validate", "K", "validate", help="report a missing agent; the metadata of real agents is not simulated"
-        ),
+        Option("metadata", "M", "metadata", help="report whether the agent is missing (its metadata is not simulated)"),
+        Option("validate", "K", "validate", help="report whether the agent is missing (its metadata is not simulated)"),
         Option("agent", "a", "agent", OptionArity.VALUE, help="fence agent (with -M or -K)"),
         *FORMAT,
         *make_unsupported_options("html-cgi", "html-stylesheet=", "html-title="),

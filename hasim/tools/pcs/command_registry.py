@@ -144,7 +144,7 @@ def register_deprecated(path: str, newer: str) -> None:
         run.deprecate_command(newer)
         meant.function(run, words)
 
-    run_it.__doc__ = f"An older name of `{newer}`."
+    run_it.__doc__ = f"Deprecated alias for `{newer}`."
     options, parent = " ".join(meant.options), newer.rpartition(" ")[0]
     command(path, meant.arguments, options=options, only=[PcsRelease.V0_11, PcsRelease.V0_12])(run_it)
     command(path, meant.arguments, options=options, default_of=parent)(meant.function)

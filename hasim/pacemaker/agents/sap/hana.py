@@ -62,7 +62,7 @@ class HanaAgent(ResourceAgent):
 
 @register_agent("ocf:suse:SAPHanaTopology", "ocf:heartbeat:SAPHanaTopology")
 class SapHanaTopology(HanaAgent, StateFileAgent):
-    """ocf:suse:SAPHanaTopology: publishes the role of each node's database in node attributes."""
+    """ocf:suse:SAPHanaTopology: node attributes that report the role of each node's database."""
 
     parameters = ("SID", "InstanceNumber")
     required = ("SID", "InstanceNumber")
@@ -97,7 +97,7 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
 
 @register_agent("ocf:suse:SAPHana", "ocf:heartbeat:SAPHana")
 class SapHana(HanaAgent):
-    """ocf:suse:SAPHana: a replicated database with takeover. Load time is not simulated."""
+    """ocf:suse:SAPHana: a replicated database with takeover. Loading time is not simulated."""
 
     parameters = (
         "SID", "InstanceNumber", "PREFER_SITE_TAKEOVER", "DUPLICATE_PRIMARY_TIMEOUT", "AUTOMATED_REGISTER",

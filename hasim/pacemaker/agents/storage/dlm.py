@@ -19,7 +19,7 @@ DLM, LOCKD = "dlm_controld", "lvmlockd"
 
 @register_agent("ocf:pacemaker:controld")
 class Controld(ResourceAgent):
-    """ocf:pacemaker:controld: the distributed lock manager. It requires fencing, but does not wait for it."""
+    """ocf:pacemaker:controld: the distributed lock manager. It requires fencing but does not wait for it."""
 
     fits_any_server = False
     parameters = ("args", "daemon", "allow_stonith_disabled")

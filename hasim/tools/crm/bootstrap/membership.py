@@ -118,7 +118,7 @@ def _add_local_node(dialog: Dialog, hosts: list[Host], cib: Cib) -> None:
 
 
 def remove_nodes(shell: CrmShell, arguments: list[str]) -> None:
-    """remove nodes from the cluster, or the quorum device with --qdevice"""
+    """remove nodes from the cluster or, with --qdevice, remove the quorum device"""
     options = parse_options(shell, "Remove nodes or the quorum device from the cluster.", _REMOVE_OPTIONS, arguments)
     if options is None:
         return

@@ -94,7 +94,7 @@ def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("validate-all", "rsc", aliases=("validate_all",))
 def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """have a primitive's agent validate its parameters"""
+    """validate a primitive's parameters with its agent"""
     name = arguments[0]
     draft = shell.require_draft()
     item = draft.inventory.find(name)

@@ -93,7 +93,7 @@ def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
 
 @LEVEL.command("show", "[args ...]")
 def show(shell: CrmShell, arguments: list[str]) -> bool:
-    """show the configuration or selected objects: ids, type:KIND, tag:TAG, related:ID, changed; `xml` first for XML"""
+    """show the configuration or selected objects: show [xml] [ID|type:KIND|tag:TAG|related:ID|changed]..."""
     hidden = tuple(argument[len("obscure:") :] for argument in arguments if argument.startswith("obscure:")) or _HIDDEN
     words = [argument for argument in arguments if not argument.startswith("obscure:")]
     text, succeeded = selection.format_selection(shell, shell.require_draft(), words, hidden)

@@ -40,7 +40,7 @@ def show_source(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("limit", "[from_time] [to_time]", aliases=("timeframe",))
 def set_limit(shell: CrmShell, arguments: list[str]) -> bool:
-    """limit the time range (by default to the last hour): limit [FROM [TO]]"""
+    """limit the time range (to the last hour by default): limit [FROM [TO]]"""
     context, report = get_report(shell)
     times = []
     for text in arguments:

@@ -80,7 +80,7 @@ def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("peinputs", "[args ...]")
 def list_inputs(shell: CrmShell, arguments: list[str]) -> bool:
-    """list the scheduler inputs; v shows who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
+    """list the scheduler inputs; add v to see who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
     report, events = state.collect_events(shell)
     known = report.list_transitions(events)
     words = list(arguments)

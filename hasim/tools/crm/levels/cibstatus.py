@@ -124,7 +124,7 @@ def _inject(shell: CrmShell, name: str, description: str, *options: str) -> bool
 
 @LEVEL.command("quorum", "opt")
 def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
-    """set whether there is quorum: quorum {yes|no}"""
+    """set whether the partition has quorum: quorum {yes|no}"""
     word = arguments[0].lower()
     if word not in (*_TRUE, *_FALSE):
         raise CommandError(f"{arguments[0]}: bad boolean option")

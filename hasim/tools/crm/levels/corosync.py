@@ -246,7 +246,7 @@ def get(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("set", "path value")
 def set_value(shell: CrmShell, arguments: list[str]) -> None:
-    """change a setting in this node's file: set totem.token 3000"""
+    """change a setting in the local corosync.conf: set totem.token 3000"""
     conf = _read_conf(shell)
     try:
         conf.set(*arguments)
@@ -257,7 +257,7 @@ def set_value(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("add-node", "addr [name]", aliases=("add_node",))
 def add_node(shell: CrmShell, arguments: list[str]) -> None:
-    """add a node to this node's file: add-node ADDRESS [NAME]"""
+    """add a node to the local corosync.conf: add-node ADDRESS [NAME]"""
     conf = _read_conf(shell)
     address, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
     written = conf.get_all("nodelist.node.ring0_addr") + conf.get_all("nodelist.node.name")
@@ -290,7 +290,7 @@ def _update_two_node(conf: CorosyncConf) -> None:
 
 @LEVEL.command("del-node", "name", aliases=("del_node",))
 def delete_node(shell: CrmShell, arguments: list[str]) -> None:
-    """remove a node from this node's file: del-node ADDRESS (with the transport udpu only)"""
+    """remove a node from the local corosync.conf (udpu transport only): del-node ADDRESS"""
     conf = _read_conf(shell)
     if conf.get_all("totem.transport")[:1] != ["udpu"]:
         raise CommandError("Only support udpu transport now")
@@ -313,26 +313,26 @@ def show_log(shell: CrmShell, arguments: list[str]) -> None:
 
 @LEVEL.command("diff", "[nodes ...]")
 def diff(shell: CrmShell, arguments: list[str]) -> None:
-    """compare the nodes' files"""
+    """compare corosync.conf across nodes"""
     compare_file(shell, [_get_conf_path(shell), *arguments])
 
 
 @LEVEL.command("push", "[nodes ...]")
 def push(shell: CrmShell, arguments: list[str]) -> None:
-    """copy this node's file to other nodes"""
+    """copy corosync.conf to other nodes"""
     copy_file(shell, [_get_conf_path(shell), *arguments])
 
 
 @LEVEL.command("pull", "node")
 def pull(shell: CrmShell, arguments: list[str]) -> None:
-    """copy another node's file to this node"""
+    """copy corosync.conf from another node"""
     path = _get_conf_path(shell)
     shell.context.files.write(path, connect(shell, arguments[0]).check("cat", path))
 
 
 @LEVEL.command("edit")
 def edit(shell: CrmShell, arguments: list[str]) -> None:
-    """edit the file in the terminal's editor"""
+    """edit corosync.conf in the terminal's editor"""
     if shell.context.terminal is None:
         raise Unsupported(f"crm corosync edit without a terminal. {TERMINAL_HINT}")
     edit_file(shell.context, shell.context.terminal, _get_conf_path(shell))

@@ -12,21 +12,25 @@ _SHORT = {
     "editor": ("program", "core.editor", "set the editor for `edit`"),
     "pager": ("program", "core.pager", "set the pager for long output"),
     "user": ("[crm_user]", "core.user", "set the user who runs the cluster tools"),
-    "output": ("output_type", "color.style", "set the output style: plain, color, color-always, uppercase"),
-    "skill-level": ("level", "core.skill_level", "set which commands are available: operator, administrator, expert"),
+    "output": ("output_type", "color.style", "set the output style: output {plain|color|color-always|uppercase}"),
+    "skill-level": (
+        "level",
+        "core.skill_level",
+        "set which commands are available: skill-level {operator|administrator|expert}",
+    ),
     "check-frequency": (
         "freq",
         "core.check_frequency",
-        "set when to check the configuration: always, on-verify, never",
+        "set when to check the configuration: check-frequency {always|on-verify|never}",
     ),
-    "check-mode": ("mode", "core.check_mode", "set how strict the checks are: strict, relaxed"),
-    "sort-elements": ("opt", "core.sort_elements", "sort objects by name: yes or no"),
-    "wait": ("opt", "core.wait", "wait after each command until the cluster is idle: yes or no"),
-    "add-quotes": ("opt", "core.add_quotes", "quote arguments that contain spaces: yes or no"),
+    "check-mode": ("mode", "core.check_mode", "set how strict the checks are: check-mode {strict|relaxed}"),
+    "sort-elements": ("opt", "core.sort_elements", "sort objects by name: sort-elements {yes|no}"),
+    "wait": ("opt", "core.wait", "wait after each command until the cluster is idle: wait {yes|no}"),
+    "add-quotes": ("opt", "core.add_quotes", "quote arguments that contain spaces: add-quotes {yes|no}"),
     "manage-children": (
         "option",
         "core.manage_children",
-        "set how to handle the attributes of child resources: ask, never, always",
+        "set how to handle the attributes of child resources: manage-children {ask|never|always}",
     ),
 }
 """Commands that set one preference: the usage, the preference and the help text of each."""

@@ -105,7 +105,7 @@ def _describe_agent(metadata: AgentMetadata) -> str:
 
 @LEVEL.command("validate", "agentname [params ...]")
 def validate(shell: CrmShell, arguments: list[str]) -> bool:
-    """have an agent validate parameters: validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]"""
+    """validate parameters with an agent: validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]"""
     name = _resolve_agent_name(arguments[:1])
     if get_agent(name) is None:
         shell.console.error(f"{name}: got no meta-data, does this RA exist?")

@@ -106,8 +106,8 @@ def _register_switch(name: str, value: str) -> Function:
     return run
 
 
-LEVEL.command("manage", "rsc", help="make a resource managed")(_register_switch("is-managed", "true"))
-LEVEL.command("unmanage", "rsc", help="make a resource unmanaged")(_register_switch("is-managed", "false"))
+LEVEL.command("manage", "rsc", help="let the cluster manage a resource again")(_register_switch("is-managed", "true"))
+LEVEL.command("unmanage", "rsc", help="stop managing a resource")(_register_switch("is-managed", "false"))
 
 
 @LEVEL.command("maintenance", "resource [on_off]", waits=True)

@@ -131,7 +131,7 @@ def _push_difference(run: Invocation, old: Cib, new: Cib) -> None:
         if first == other:
             continue
         if now.section(name) != first:
-            raise Unsupported(f"pcs cluster cib-push: a difference in a section that has changed since ({name})")
+            raise Unsupported(f"pcs cluster cib-push with changes to {name}, which has also changed in the CIB")
         changed = changed.with_section(other)
     if changed is now:
         run.err("The new CIB is the same as the original CIB, nothing to push.")

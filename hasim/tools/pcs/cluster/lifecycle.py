@@ -134,7 +134,7 @@ def start_nodes(run: Invocation, nodes: list[str]) -> None:
 
 @command("cluster stop", "[--all | <node>...]", options="--wait --force --request-timeout --all --pacemaker --corosync")
 def stop(run: Invocation, words: list[str]) -> None:
-    """Stop the cluster on this node, on the given nodes, or on all nodes. Losing quorum requires --force."""
+    """Stop the cluster on this node, on the given nodes, or on all nodes. Use --force if quorum would be lost."""
     require_node(run)
     nodes = _select_nodes(run, words)
     if nodes:
@@ -258,7 +258,7 @@ def _set_enabled(run: Invocation, words: list[str], verb: str, done: str) -> Non
 
 @command("cluster status", "", options="-f")
 def show_cluster_status(run: Invocation, words: list[str]) -> None:
-    """Show the summary and the nodes."""
+    """Show the cluster summary and the status of the nodes."""
     print_cluster_summary(run, words)
 
 
@@ -335,7 +335,7 @@ def sync(run: Invocation, words: list[str]) -> None:
 
 @command("cluster destroy", "[--all]", options="--all --request-timeout --force --yes")
 def destroy(run: Invocation, words: list[str]) -> None:
-    """Stop the cluster and remove its configuration, on this node or on all of its nodes."""
+    """Stop the cluster and remove its configuration, on this node or on all nodes."""
     if words:
         raise PcsUsageError
     require_node(run)
@@ -377,11 +377,11 @@ def destroy_on(run: Invocation, node: str) -> None:
 
 @command("cluster report", "[--from <time>] [--to <time>] <file>", options="--force --from --to")
 def report(run: Invocation, words: list[str]) -> None:
-    """Accepted without effect: no archive is written."""
+    """This command is accepted but does not write an archive."""
     if len(words) != 1:
         raise PcsUsageError
     run.context.report_no_effect("pcs cluster report, which archives logs for a support request,")
 
 
-register_unsupported("cluster config uuid generate", "give the cluster an id", "--corosync_conf --force")
-register_unsupported("cluster uidgid", "say which users may talk to Corosync")
+register_unsupported("cluster config uuid generate", "Generate a UUID for the cluster.", "--corosync_conf --force")
+register_unsupported("cluster uidgid", "Configure which users and groups can connect to Corosync.")

@@ -197,6 +197,6 @@ def clear(run: Invocation, words: list[str]) -> None:
 
 register_unsupported(
     "cluster node add-outside",
-    "write files for a node of another cluster",
+    "Add a node to the cluster from a host outside the cluster.",
     "--enable --force --no-watchdog-validation --skip-offline --start --wait",
 )

@@ -21,7 +21,7 @@ _CREDENTIALS = "[-u <user>] [-p <password>]"
 
 @command("pcsd status", "[<node>...]", options="--request-timeout")
 def show_status(run: Invocation, words: list[str]) -> None:
-    """Show on which nodes pcsd is online."""
+    """Show the status of pcsd on each node."""
     require_node(run)
     nodes = words or list_corosync_nodes(run)
     if not nodes:
@@ -39,7 +39,7 @@ command("cluster pcsd-status", "[<node>...]", options="--request-timeout")(show_
 
 @command("host auth", f"(<host> [addr=<address>[:<port>]])... {_CREDENTIALS}", options="-u -p --token")
 def auth(run: Invocation, words: list[str]) -> None:
-    """Authenticate against the pcsd of hosts, so that pcs can manage them."""
+    """Authenticate with pcsd on the given hosts so that pcs can manage them."""
     require_node(run)
     if not words:
         raise PcsUsageError("No host specified")
@@ -162,7 +162,7 @@ def _require_daemon(run: Invocation, description: str) -> None:
 
 @command("cluster auth", _CREDENTIALS, options="-u -p")
 def authenticate_cluster(run: Invocation, words: list[str]) -> None:
-    """Authenticate against the nodes of the local cluster."""
+    """Authenticate with pcsd on all nodes of the local cluster."""
     if words:
         raise PcsUsageError
     require_node(run)
@@ -184,7 +184,7 @@ def authenticate_cluster(run: Invocation, words: list[str]) -> None:
 
 @command("client local-auth", f"[<port>] {_CREDENTIALS}", options="-u -p")
 def authenticate_locally(run: Invocation, words: list[str]) -> None:
-    """Authenticate against the local pcsd."""
+    """Authenticate with the local pcsd."""
     if len(words) > 1:
         raise PcsUsageError
     require_node(run)
@@ -193,8 +193,8 @@ def authenticate_locally(run: Invocation, words: list[str]) -> None:
 
 @command("pcsd certkey|sync-certificates", "...", options="--force --skip-offline")
 def ignore_certificates(run: Invocation, words: list[str]) -> None:
-    """Accepted without effect, because TLS is not simulated."""
+    """This command has no effect because TLS is not simulated."""
     run.context.report_no_effect("the TLS certificate of pcsd")
 
 
-register_unsupported("cluster certkey", "an older name of pcsd certkey", "--force")
+register_unsupported("cluster certkey", "Deprecated alias for `pcsd certkey`.", "--force")

@@ -89,7 +89,7 @@ def start(run: Invocation, words: list[str]) -> None:
 
 @command("qdevice stop", "<model>", options="--force")
 def stop(run: Invocation, words: list[str]) -> None:
-    """Stop the quorum device on this host. This needs --force while a cluster uses it."""
+    """Stop the quorum device on this host. If a cluster is using it, --force is required."""
     _check_model(run, words)
     _check_unused(run)
     _control_service(run, "stop")
@@ -134,4 +134,4 @@ def show_status(run: Invocation, words: list[str]) -> None:
 command("status qdevice", "<model> [--full] [<cluster name>]", options="--full")(show_status)
 
 
-register_unsupported("qdevice sign-net-cert-request|net-client", "manage certificates, as pcsd does", "--name")
+register_unsupported("qdevice sign-net-cert-request|net-client", "Manage certificates (used by pcsd).", "--name")

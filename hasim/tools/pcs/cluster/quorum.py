@@ -61,7 +61,7 @@ def show_config(run: Invocation, words: list[str]) -> None:
 
 @command("quorum expected-votes", "<votes>")
 def set_expected_votes(run: Invocation, words: list[str]) -> None:
-    """Set the number of expected votes, until the next restart."""
+    """Set the number of expected votes until the next restart."""
     if len(words) != 1:
         raise PcsUsageError
     code, text = run.run_program("corosync-quorumtool", "-e", words[0])

@@ -75,7 +75,7 @@ def update(run: Invocation, words: list[str]) -> None:
 
 @command("quorum device heuristics delete|remove", options="--skip-offline")
 def remove_heuristics(run: Invocation, words: list[str]) -> None:
-    """Remove the heuristics of the quorum device."""
+    """Remove the quorum device's heuristics."""
     if words:
         raise PcsUsageError
     tree = read_conf(run)

@@ -135,7 +135,7 @@ register_deprecated("constraint colocation show", "constraint colocation config"
     options="-f --force",
 )
 def add_order(run: Invocation, words: list[str]) -> None:
-    """Order two resources: the action of the first (by default start) happens before that of the second."""
+    """Make an action on the first resource precede an action on the second. The default action is start."""
     if len(words) < 3:
         raise PcsUsageError
     rest = list(words)

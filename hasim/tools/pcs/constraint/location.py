@@ -88,7 +88,7 @@ def _check_node(run: Invocation, name: str) -> None:
     options="--force -f",
 )
 def add_location(run: Invocation, words: list[str]) -> None:
-    """Add a location constraint with an id."""
+    """Add a location constraint with the given ID."""
     if len(words) < 4:
         raise PcsUsageError
     id, resource, node, score = words[:4]
@@ -215,7 +215,7 @@ def _split_rule(run: Invocation, words: list[str]) -> list[str]:
 
 def _check_schema(cib: Cib, words: list[str]) -> None:
     if get_schema_version(cib) < (3, 5) and "integer" in words:
-        raise Unsupported("pcs: a comparison of integers in a CIB of an older schema, which the real pcs would upgrade")
+        raise Unsupported("integer comparisons in a CIB with an older schema, which the real pcs would upgrade")
 
 
 def _build_rule(run: Invocation, cib: Cib, holder: Element, options: dict[str, str], words: list[str]) -> Element:

@@ -109,7 +109,7 @@ def colocate(run: Invocation, words: list[str]) -> None:
 
 @command("property set", "[--node <node>] <name>=<value>...", options="--force --node -f", only=_ONLY)
 def set_property(run: Invocation, words: list[str]) -> None:
-    """Set cluster properties or, with --node, node attributes. An empty value removes one."""
+    """Set cluster properties or, with --node, node attributes. An empty value removes an attribute."""
     if "--node" in run.options and words:
         return node.manage_attributes(run, [run.options["--node"], *words])
     return set_properties(run, words)

@@ -18,8 +18,9 @@ _NONE = "You must specify resource(s) to disable"
 
 @command("resource disable", "<resource or tag id>...", options="--wait --brief --safe --simulate --no-strict -f")
 def disable_resources(run: Invocation, words: list[str]) -> None:
-    """Disable resources. --safe proceeds only if no other resource is affected (with --no-strict, stopped or
-    demoted). --simulate only shows what would happen; add --brief to list only the other affected resources."""
+    """Disable resources. With --safe, the command fails if any other resource would be affected. With --no-strict,
+    it fails only if one would be stopped or demoted. Use --simulate to preview the result, and add --brief to list
+    only the other affected resources."""
     if not words:
         raise PcsUsageError(_NONE)
     warn_about_stonith(run, words, "pcs stonith disable")

@@ -26,7 +26,7 @@ _PROMOTED = "when specifying --promoted you must use the promotable clone id"
     "resource move-with-constraint", "<resource id> [<node>] [lifetime=<lifetime>]", options="-f --promoted --wait"
 )
 def move_with_constraint(run: Invocation, words: list[str]) -> None:
-    """Move a resource to a node or away from its current node by creating a lasting constraint."""
+    """Move a resource to a node or away from its current node by creating a constraint that remains afterward."""
     id, node, lifetime = _parse_arguments(words, "move")
     _check_move(run, _require_resource(run, id), node)
     _run_crm_resource(run, "move", id, node, lifetime)

@@ -167,7 +167,7 @@ def _register_removed_show(noun: str) -> None:
         instead = "pcs resource group list" if "--groups" in run.options else f"pcs {noun} {replacement}"
         raise PcsUsageError(f"This command has been replaced with '{instead}'. See 'man pcs' -> Changes in pcs-0.11.")
 
-    run_it.__doc__ = f"What this once showed, `{noun} status` and `{noun} config` show."
+    run_it.__doc__ = f"This command has been replaced by `{noun} status` and `{noun} config`."
     command(f"{noun} show", "...", options="-f --full --groups --hide-inactive")(run_it)
 
 

@@ -198,7 +198,7 @@ def enable(run: Invocation, words: list[str]) -> None:
 
 @command("resource unmanage", "<resource or tag id>...", options="-f --monitor")
 def unmanage(run: Invocation, words: list[str]) -> None:
-    """Stop managing resources: the cluster neither starts nor stops them."""
+    """Stop managing resources, so that the cluster neither starts nor stops them."""
     if not words:
         raise PcsUsageError("You must specify resource(s) to unmanage")
     warn_about_stonith(run, words)
@@ -345,7 +345,7 @@ def _register_debug_command(name: str) -> None:
     def run_it(run: Invocation, words: list[str]) -> None:
         _run_agent(run, words, name)
 
-    run_it.__doc__ = f"Run the agent's {name} on this node, past the cluster."
+    run_it.__doc__ = f"Run the agent's {name} action on this node, bypassing the cluster."
     command(f"resource debug-{name}", "<resource id>", options="--force --full")(run_it)
 
 

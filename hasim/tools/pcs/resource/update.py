@@ -313,7 +313,7 @@ def delete_op(run: Invocation, words: list[str]) -> None:
 
 @command("resource meta", "<resource, group or clone id> <name>=<value>...", options="--force --wait -f")
 def update_meta(run: Invocation, words: list[str]) -> None:
-    """Set meta-attributes. An empty value removes one."""
+    """Set meta-attributes. An empty value removes a meta-attribute."""
     if not words:
         raise PcsUsageError
     warn_about_stonith(run, words[:1], "pcs stonith meta")

@@ -80,5 +80,5 @@ def _format_remaining_sections(run: Invocation, cib: Cib) -> list[str]:
     return [*lines, *(indent_lines(format_tags(tags), 1) if tags else [" No tags defined"])]
 
 
-register_unsupported("config backup|restore", "save the configuration to a file, or bring it back", "--force --local")
-register_unsupported("config checkpoint", "the states of the CIB that Pacemaker kept", "-f")
+register_unsupported("config backup|restore", "Back up or restore the configuration.", "--force --local")
+register_unsupported("config checkpoint", "List, view, or restore earlier versions of the CIB.", "-f")

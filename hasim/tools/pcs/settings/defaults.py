@@ -95,7 +95,7 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
 
 @_register_for_all_kinds("update", "<name>=<value>...", "-f")
 def update(run: Invocation, words: list[str], section: str) -> None:
-    """Set defaults if there is at most one set of them. An empty value removes one."""
+    """Set default values, unless several sets of defaults exist. An empty value removes a default."""
     _update(run, words, section)
 
 
@@ -126,7 +126,7 @@ def _add_set(
     cib: Cib, section: str, pairs: dict[str, str], options: dict[str, str], rule: RuleNode | None = None
 ) -> Cib:
     if rule is not None and _has_legacy_schema(cib):
-        raise Unsupported("pcs: a rule of defaults in a CIB of an older schema, which the real pcs would upgrade")
+        raise Unsupported("rules for defaults in a CIB with an older schema, which the real pcs would upgrade")
     if cib.configuration.first(section) is None:
         cib = cib.with_section(Element(section))
     holder, used = cib.section(section), collect_used_ids(cib)
@@ -148,7 +148,7 @@ def _has_legacy_schema(cib: Cib) -> bool:
     "set create", "[<set option>=<value>...] [meta <name>=<value>...] [rule <expression>]", "-f --force"
 )
 def create_set(run: Invocation, words: list[str], section: str) -> None:
-    """Make another set of defaults, which counts where its rule holds."""
+    """Create a set of defaults, optionally with a rule that determines when it applies."""
     groups = group_by_keyword(words, ("meta", "rule"), repeat=False)
     pairs = parse_assignments(groups.get("meta", [[]])[0])
     options = parse_assignments(groups.get("", [[]])[0])

@@ -73,7 +73,7 @@ def _set_attribute(cib: Cib, node: str, name: str, value: str) -> Cib:
 
 @command("node attribute", "[[<node>] [--name <name>] | <node> <name>=<value>...]", options="-f --force --name")
 def manage_attributes(run: Invocation, words: list[str]) -> None:
-    """Show or set node attributes. An empty value removes one."""
+    """Show or set node attributes. An empty value removes an attribute."""
     name = run.options.get("--name", "")
     if name and len(words) > 1:
         raise PcsUsageError
@@ -148,4 +148,4 @@ def _filter_utilization(element: Element, name: str) -> Element:
     )
 
 
-register_unsupported("node pacemaker-status", "the state of the local node as JSON, as pcsd reads it")
+register_unsupported("node pacemaker-status", "Show the status of the local node as JSON (used by pcsd).")

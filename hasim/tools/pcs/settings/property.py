@@ -66,7 +66,7 @@ def _find_value_error(name: str, value: str) -> str:
 
 @command("property set", "<name>=<value>...", options="--force -f")
 def set_properties(run: Invocation, words: list[str]) -> None:
-    """Set cluster properties. An empty value removes one."""
+    """Set cluster properties. An empty value removes a property."""
     if not words:
         raise PcsUsageError
     change_properties(run, parse_assignments(words))
@@ -163,7 +163,7 @@ def show_defaults(run: Invocation, words: list[str]) -> None:
 
 @command("property config", "[<property> | --all | --defaults]", options="--defaults --all -f", default_of="property")
 def show_config(run: Invocation, words: list[str]) -> None:
-    """Show the properties that are set, one of them, all, or the default values."""
+    """Show the configured properties, a single property, all properties, or the default values."""
     if len(words) > 1:
         raise PcsUsageError
     everything, defaults = "--all" in run.options, "--defaults" in run.options
@@ -181,5 +181,5 @@ def show_config(run: Invocation, words: list[str]) -> None:
     run.out("\n".join(["Cluster Properties:", *(f" {name}: {value}" for name, value in sorted(shown.items()))]))
 
 
-register_unsupported("property describe", "describe properties", "--full --output-format")
+register_unsupported("property describe", "Describe cluster properties.", "--full --output-format")
 register_deprecated("property list|show", "property config")

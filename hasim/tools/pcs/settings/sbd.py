@@ -231,7 +231,7 @@ def disable(run: Invocation, words: list[str]) -> None:
 
 @command("stonith sbd status", "[--full]", options="--full --request-timeout")
 def show_status(run: Invocation, words: list[str]) -> None:
-    """Show on which nodes SBD is installed, enabled and running, and the messages on this node's disks."""
+    """Show the status of SBD on each node and the messages on this node's SBD disks."""
     if words:
         raise PcsUsageError
     lines = ["SBD STATUS", "<node name>: <installed> | <enabled> | <running>"]
@@ -349,7 +349,7 @@ def list_watchdogs(run: Invocation, words: list[str]) -> None:
 
 @command("stonith sbd watchdog test", "[<watchdog>]", options="--force --yes")
 def trigger_watchdog(run: Invocation, words: list[str]) -> None:
-    """Have a watchdog reset this node. Without a terminal, --force is required."""
+    """Test a watchdog by letting it reset this node. Without a terminal, --force is required."""
     require_node(run)
     if len(words) > 1:
         raise PcsUsageError

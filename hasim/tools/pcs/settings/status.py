@@ -23,7 +23,7 @@ _SERVICES = ("corosync", "pacemaker", "pcsd", "sbd")
 
 @command("status status", "[--full] [--hide-inactive]", options="--hide-inactive --full -f", default_of="status")
 def show_full_status(run: Invocation, words: list[str]) -> None:
-    """Show the state of the cluster, its resources and its services."""
+    """Show the state of the cluster, its resources, and its services."""
     if words:
         raise PcsUsageError
     if "-f" in run.options and "--corosync_conf" not in run.options:
@@ -114,7 +114,7 @@ def _format_services(run: Invocation) -> list[str]:
 
 @command("status cluster", "", options="-f")
 def show_cluster(run: Invocation, words: list[str]) -> None:
-    """Show the summary and the nodes."""
+    """Show the cluster summary and the status of the nodes."""
     print_cluster_summary(run, words)
 
 
@@ -156,7 +156,7 @@ def show_quorum(run: Invocation, words: list[str]) -> None:
 
 @command("status corosync", "")
 def show_corosync(run: Invocation, words: list[str]) -> None:
-    """Show the members that Corosync sees."""
+    """Show the Corosync membership."""
     if words:
         raise PcsUsageError
     code, text = run.run_program("corosync-quorumtool", "-l")
@@ -178,7 +178,7 @@ def show_xml(run: Invocation, words: list[str]) -> None:
 
 @command("status nodes", "[corosync | both | config]", options="-f --corosync_conf")
 def show_nodes(run: Invocation, words: list[str]) -> None:
-    """Show the state of the nodes, as Pacemaker or Corosync sees it."""
+    """Show the status of the nodes according to Pacemaker or Corosync."""
     kind = words[0] if words else ""
     if len(words) > 1:
         raise PcsUsageError
@@ -246,4 +246,4 @@ def wait_until_settled(run: Invocation, words: list[str]) -> None:
         raise PcsError(f"waiting timeout\n\n{text}".rstrip() if code == 124 else text.rstrip())
 
 
-register_unsupported("status booth", "the state of booth", "--name")
+register_unsupported("status booth", "Show the status of Booth.", "--name")

@@ -34,7 +34,7 @@ _TAGS = ("resource", "group", "clone", "bundle", "replica")
     options="-f --quiet",
 )
 def query_resource(run: Invocation, words: list[str]) -> None:
-    """Answer a question about a resource. The exit status is 0 for True and 2 for False."""
+    """Query the status of a resource. The exit status is 0 for True and 2 for False."""
     if len(words) < 2:
         raise PcsUsageError
     cib, id = run.cib, words[0]

@@ -95,7 +95,7 @@ def add_device_op(run: Invocation, words: list[str]) -> None:
 
 @command("stonith op delete|remove", "<stonith id> <action> [<option>=<value>]... | <operation id>", options="-f")
 def delete_device_op(run: Invocation, words: list[str]) -> None:
-    """Remove an operation of a fence device."""
+    """Remove an operation from a fence device."""
     if not words:
         raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource op delete")
@@ -207,5 +207,7 @@ def manage_history(run: Invocation, words: list[str]) -> None:
 
 
 register_unsupported(
-    "stonith update-scsi-devices", "change the devices of a fence device without a restart", "--skip-offline"
+    "stonith update-scsi-devices",
+    "Update the disks of a SCSI fence device without restarting resources.",
+    "--skip-offline",
 )

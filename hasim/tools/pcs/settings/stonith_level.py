@@ -184,7 +184,7 @@ def _report_missing_level(index: str, target: FencingTarget | None, devices: lis
 
 @command("stonith level clear", "[target <target> | stonith <stonith id>...]", options="-f")
 def clear_levels(run: Invocation, words: list[str]) -> None:
-    """Remove all levels, those of a target, or those with these devices."""
+    """Remove all fencing levels, or only those for the given target or devices."""
     cib = run.cib
     if not words:
         topology = cib.configuration.first("fencing-topology")

@@ -24,7 +24,7 @@ def format_tags(tags: list[Element]) -> list[str]:
 
 @command("tag create", "<tag id> <resource id>...", options="-f")
 def create(run: Invocation, words: list[str]) -> None:
-    """Create a tag, a common name for several resources."""
+    """Create a tag that refers to several resources."""
     if len(words) < 2:
         raise PcsUsageError
     id, members, cib = words[0], words[1:], run.cib
