@@ -82,11 +82,10 @@ FAIL_FAST: Data = {
     "at": "node2",
     "run": "echo PCMK_fail_fast=yes >> /etc/sysconfig/pacemaker; systemctl restart pacemaker",
 }
-FAILS = "The httpd monitor fails on node1"
+FAILS = "The httpd monitor operation fails on node1"
 LOST_2 = "node1 detects the loss of node2"
 LOST_1 = "node2 detects the loss of node1"
 LEAD_2 = "node2 is elected DC"
-COMPLETED = {"start": "has started", "stop": "has stopped"}
 
 TIMELINES = (
     IncidentTimeline(
@@ -97,11 +96,23 @@ TIMELINES = (
         [
             TimelineEvent(FAILS, 5.06, 0, 10.2),
             TimelineEvent("The fail count of httpd on node1 becomes 3", 5.07, 0, 0.2, FAILS),
-            TimelineEvent("httpd begins to stop on node1", 5.11, 0, 0.3, FAILS),
-            TimelineEvent("httpd has stopped on node1", 8.27, 3.0, 3.7, "httpd begins to stop on node1"),
-            TimelineEvent("vip has stopped on node1", 8.38, 0, 0.5, "httpd has stopped on node1"),
-            TimelineEvent("vip has started on node2", 8.58, 0.1, 0.6, "vip has stopped on node1"),
-            TimelineEvent("httpd has started on node2", 8.87, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent("The httpd stop operation begins on node1", 5.11, 0, 0.3, FAILS),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node1", 8.27, 3.0, 3.7, "The httpd stop operation begins on node1"
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 8.38, 0, 0.5, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 8.58, 0.1, 0.6, "The vip stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                8.87,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -111,9 +122,17 @@ TIMELINES = (
         {"at": "node2", "run": "kill -9 $(pidof corosync)"},
         [
             TimelineEvent(LOST_2, 2.09, 1.9, 2.4),
-            TimelineEvent("vip begins to start on node1", 3.14, 0, 1.4, LOST_2),
-            TimelineEvent("vip has started on node1", 3.30, 0.1, 0.6, "vip begins to start on node1"),
-            TimelineEvent("httpd has started on node1", 3.61, 0.2, 1.6, "vip has started on node1"),
+            TimelineEvent("The vip start operation begins on node1", 3.14, 0, 1.4, LOST_2),
+            TimelineEvent(
+                "The vip start operation succeeds on node1", 3.30, 0.1, 0.6, "The vip start operation begins on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node1",
+                3.61,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node1",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -124,9 +143,17 @@ TIMELINES = (
         [
             TimelineEvent(LOST_1, 2.15, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.16, 0, 0.3, LOST_1),
-            TimelineEvent("vip begins to start on node2", 3.34, 0, 1.4, LOST_1),
-            TimelineEvent("vip has started on node2", 3.48, 0.1, 0.6, "vip begins to start on node2"),
-            TimelineEvent("httpd has started on node2", 4.67, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent("The vip start operation begins on node2", 3.34, 0, 1.4, LOST_1),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 3.48, 0.1, 0.6, "The vip start operation begins on node2"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                4.67,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -136,11 +163,29 @@ TIMELINES = (
         {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
         [
             TimelineEvent("default_ping_set on node1 becomes 0", 21.94, 15, 25),
-            TimelineEvent("httpd begins to stop on node1", 21.96, 0, 0.3, "default_ping_set on node1 becomes 0"),
-            TimelineEvent("httpd has stopped on node1", 24.12, 2.0, 2.5, "httpd begins to stop on node1"),
-            TimelineEvent("vip has stopped on node1", 24.25, 0, 0.5, "httpd has stopped on node1"),
-            TimelineEvent("vip has started on node2", 24.48, 0.1, 0.6, "vip has stopped on node1"),
-            TimelineEvent("httpd has started on node2", 24.96, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent(
+                "The httpd stop operation begins on node1", 21.96, 0, 0.3, "default_ping_set on node1 becomes 0"
+            ),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node1",
+                24.12,
+                2.0,
+                2.5,
+                "The httpd stop operation begins on node1",
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 24.25, 0, 0.5, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 24.48, 0.1, 0.6, "The vip stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                24.96,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -150,16 +195,40 @@ TIMELINES = (
         KILL_HTTPD,
         [
             TimelineEvent(FAILS, 9.82, 0, 10.2),
-            TimelineEvent("httpd begins to stop on node1", 9.89, 0, 0.3, FAILS),
-            TimelineEvent("httpd has stopped on node1", 13.43, 3.0, 3.7, "httpd begins to stop on node1"),
-            TimelineEvent("httpd begins to start on node1", 13.43, 0, 0.2, "httpd has stopped on node1"),
-            TimelineEvent("httpd fails to start on node1", 33.48, 20, 20.2, "httpd begins to start on node1"),
+            TimelineEvent("The httpd stop operation begins on node1", 9.89, 0, 0.3, FAILS),
             TimelineEvent(
-                "The fail count of httpd on node1 becomes INFINITY", 33.51, 0, 0.2, "httpd fails to start on node1"
+                "The httpd stop operation succeeds on node1",
+                13.43,
+                3.0,
+                3.7,
+                "The httpd stop operation begins on node1",
             ),
-            TimelineEvent("vip has stopped on node1", 33.96, 0, 1.0, "httpd fails to start on node1"),
-            TimelineEvent("vip has started on node2", 34.49, 0.1, 0.8, "vip has stopped on node1"),
-            TimelineEvent("httpd has started on node2", 35.15, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent(
+                "The httpd start operation begins on node1", 13.43, 0, 0.2, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation fails on node1", 33.48, 20, 20.2, "The httpd start operation begins on node1"
+            ),
+            TimelineEvent(
+                "The fail count of httpd on node1 becomes INFINITY",
+                33.51,
+                0,
+                0.2,
+                "The httpd start operation fails on node1",
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 33.96, 0, 1.0, "The httpd start operation fails on node1"
+            ),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 34.49, 0.1, 0.8, "The vip stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                35.15,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -170,11 +239,23 @@ TIMELINES = (
         [
             TimelineEvent(LEAD_2, 0.01, 0, 0.3),
             TimelineEvent("node1 joins the cluster", 1.19, 0.9, 3, LEAD_2),
-            TimelineEvent("httpd begins to stop on node1", 1.60, 0.2, 2.6, "node1 joins the cluster"),
-            TimelineEvent("httpd has stopped on node1", 3.72, 2.0, 2.5, "httpd begins to stop on node1"),
-            TimelineEvent("vip has stopped on node1", 3.90, 0, 0.5, "httpd has stopped on node1"),
-            TimelineEvent("vip has started on node2", 4.19, 0.1, 0.6, "vip has stopped on node1"),
-            TimelineEvent("httpd has started on node2", 4.45, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent("The httpd stop operation begins on node1", 1.60, 0.2, 2.6, "node1 joins the cluster"),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node1", 3.72, 2.0, 2.5, "The httpd stop operation begins on node1"
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 3.90, 0, 0.5, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 4.19, 0.1, 0.6, "The vip stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                4.45,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -184,10 +265,12 @@ TIMELINES = (
         {"at": "node2", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
             TimelineEvent("node2 resets itself", 0.03, 0, 0.3),
-            TimelineEvent("vip begins to start on node1", 0.09, 0, 1.4),
-            TimelineEvent("vip has started on node1", 0.25, 0.1, 0.6, "vip begins to start on node1"),
+            TimelineEvent("The vip start operation begins on node1", 0.09, 0, 1.4),
+            TimelineEvent(
+                "The vip start operation succeeds on node1", 0.25, 0.1, 0.6, "The vip start operation begins on node1"
+            ),
             TimelineEvent(LOST_2, 2.24, 1.9, 2.5),
-            TimelineEvent("httpd has started on node1", 2.61, 0.2, 1.6, LOST_2),
+            TimelineEvent("The httpd start operation succeeds on node1", 2.61, 0.2, 1.6, LOST_2),
         ],
     ),
     IncidentTimeline(
@@ -199,9 +282,17 @@ TIMELINES = (
             TimelineEvent(LOST_2, 2.10, 1.9, 2.4),
             TimelineEvent(LOST_1, 2.10, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.10, 0, 0.3, LOST_1),
-            TimelineEvent("vip begins to start on node2", 2.21, 0, 1.4, LOST_1),
-            TimelineEvent("vip has started on node2", 2.41, 0.1, 0.6, "vip begins to start on node2"),
-            TimelineEvent("httpd has started on node2", 3.65, 0.2, 1.6, "vip has started on node2"),
+            TimelineEvent("The vip start operation begins on node2", 2.21, 0, 1.4, LOST_1),
+            TimelineEvent(
+                "The vip start operation succeeds on node2", 2.41, 0.1, 0.6, "The vip start operation begins on node2"
+            ),
+            TimelineEvent(
+                "The httpd start operation succeeds on node2",
+                3.65,
+                0.2,
+                1.6,
+                "The vip start operation succeeds on node2",
+            ),
         ],
     ),
     IncidentTimeline(
@@ -217,13 +308,25 @@ TIMELINES = (
         HEAL,
         [
             TimelineEvent("node1 detects that node2 has joined", 0.10, 0, 0.6),
-            TimelineEvent("httpd begins to stop on node1", 0.38, 0.1, 1.5, "node1 detects that node2 has joined"),
-            TimelineEvent("httpd has stopped on node1", 2.52, 2.0, 2.5, "httpd begins to stop on node1"),
-            TimelineEvent("httpd has stopped on node2", 4.72, 0, 2.5, "httpd has stopped on node1"),
-            TimelineEvent("vip has stopped on node1", 4.86, 0, 0.5, "httpd has stopped on node2"),
-            TimelineEvent("vip has stopped on node2", 5.06, 0, 0.5, "vip has stopped on node1"),
-            TimelineEvent("vip has started", 5.24, 0.1, 0.6, "vip has stopped on node2"),
-            TimelineEvent("httpd has started", 6.63, 0.2, 1.6, "vip has started"),
+            TimelineEvent(
+                "The httpd stop operation begins on node1", 0.38, 0.1, 1.5, "node1 detects that node2 has joined"
+            ),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node1", 2.52, 2.0, 2.5, "The httpd stop operation begins on node1"
+            ),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node2", 4.72, 0, 2.5, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 4.86, 0, 0.5, "The httpd stop operation succeeds on node2"
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node2", 5.06, 0, 0.5, "The vip stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The vip start operation succeeds", 5.24, 0.1, 0.6, "The vip stop operation succeeds on node2"
+            ),
+            TimelineEvent("The httpd start operation succeeds", 6.63, 0.2, 1.6, "The vip start operation succeeds"),
         ],
     ),
     IncidentTimeline(
@@ -235,11 +338,17 @@ TIMELINES = (
             TimelineEvent(LOST_2, 2.04, 1.9, 2.4),
             TimelineEvent(LOST_1, 2.05, 1.9, 2.4),
             TimelineEvent(LEAD_2, 2.05, 0, 0.3, LOST_1),
-            TimelineEvent("httpd begins to stop on node1", 2.09, 0, 1.4, LOST_2),
-            TimelineEvent("ping has stopped on node2", 2.17, 0, 1.6, LOST_1),
-            TimelineEvent("httpd has stopped on node1", 4.19, 2.0, 2.5, "httpd begins to stop on node1"),
-            TimelineEvent("vip has stopped on node1", 4.25, 0, 0.5, "httpd has stopped on node1"),
-            TimelineEvent("ping has stopped on node1", 4.29, 0, 2.5, "httpd begins to stop on node1"),
+            TimelineEvent("The httpd stop operation begins on node1", 2.09, 0, 1.4, LOST_2),
+            TimelineEvent("The ping stop operation succeeds on node2", 2.17, 0, 1.6, LOST_1),
+            TimelineEvent(
+                "The httpd stop operation succeeds on node1", 4.19, 2.0, 2.5, "The httpd stop operation begins on node1"
+            ),
+            TimelineEvent(
+                "The vip stop operation succeeds on node1", 4.25, 0, 0.5, "The httpd stop operation succeeds on node1"
+            ),
+            TimelineEvent(
+                "The ping stop operation succeeds on node1", 4.29, 0, 2.5, "The httpd stop operation begins on node1"
+            ),
         ],
         strict=False,
     ),
@@ -252,15 +361,15 @@ def format_label(record: EventRecord) -> list[str]:
     node = record.node
     match record:
         case MonitorFailureRecord():
-            return [f"The {record.resource} monitor fails on {node}"]
+            return [f"The {record.resource} monitor operation fails on {node}"]
         case FailCountRecord():
             value = "INFINITY" if record.value >= 1_000_000 else record.value
             return [f"The fail count of {record.resource} on {node} becomes {value}"]
         case OperationStartRecord():
-            return [f"{record.resource} begins to {record.operation} on {node}"]
-        case OperationRecord() if record.operation in COMPLETED:
-            outcome = f"fails to {record.operation}" if record.failed else COMPLETED[record.operation]
-            return [f"{record.resource} {outcome} on {node}", f"{record.resource} {outcome}"]
+            return [f"The {record.resource} {record.operation} operation begins on {node}"]
+        case OperationRecord() if record.interval == 0:
+            label = f"The {record.resource} {record.operation} operation {'fails' if record.failed else 'succeeds'}"
+            return [f"{label} on {node}", label]
         case AttributeRecord():
             return [f"{record.name} on {node} becomes {record.value}"]
         case MembershipRecord():
