@@ -111,11 +111,11 @@ class ServiceOutcome:
     verdict : ServiceVerdict
         The final state.
     nodes : tuple of str
-        The nodes that run the service afterwards.
+        The nodes that run the service afterward.
     downtime : float or None
         Seconds without correct service. None if only the scheduler was consulted.
     conflict : str or None
-        What is active on several nodes: "data", "address" or "program".
+        What is active on several nodes: "data", "address", or "program".
     """
 
     service: str

@@ -54,11 +54,11 @@ class Disturbance:
     Attributes
     ----------
     kind : str
-        For example "power-off", "cut", "fails" (a resource fails), "killed" (a daemon dies) or "standby".
+        For example "power-off", "cut", "fails" (a resource fails), "killed" (a daemon is killed) or "standby".
     node : str
         The affected node, if any.
     other : str
-        The second node, host, process, resource or site, depending on `kind`.
+        The second node, host, process, resource, or site, depending on `kind`.
     times : int
         Number of repetitions.
     site_nodes : tuple of str
@@ -91,7 +91,7 @@ class Disturbance:
 
     @property
     def names(self) -> frozenset[str]:
-        """The names of the nodes, hosts, processes and resources involved."""
+        """The names of the nodes, hosts, processes, and resources involved."""
         return frozenset({self.node, self.other, *self.site_nodes})
 
     @property

@@ -70,7 +70,7 @@ class OutageFinding:
 
 
 class OutageSearch:
-    """Find the faults, and sequences of events, that take a service down or run it twice.
+    """Find the faults, and sequences of events, that take a service down or run it on several nodes.
 
     The search can be stopped at any time and keeps its results so far.
 
@@ -85,7 +85,7 @@ class OutageSearch:
     Attributes
     ----------
     session : Session
-        A fork of the given session after 60 more seconds and settling. All traces start from it.
+        A fork of the given session that has run for 60 more seconds and settled. All traces start from it.
     services : tuple
         The top-level resources that serve clients.
     inactive : tuple of str
@@ -136,7 +136,7 @@ class OutageSearch:
 
     @property
     def config_errors(self) -> tuple[ConfigError, ...]:
-        """Impossible roles, invalid parameters and unfenced nodes found so far. Each has ``describe(lang)``."""
+        """Impossible roles, invalid parameters, and unfenced nodes found so far. Each has ``describe(lang)``."""
         if self._watchdog_errors:  # They already explain why no node is fenced.
             return self._static_errors
         unfenced = (event.node for event, summary in self._single_faults.items() if summary.hides_failed_fencing)
@@ -266,7 +266,7 @@ class OutageSearch:
         Returns
         -------
         list of OutageFinding
-            Single faults first, then sequences, of which similar ones are merged.
+            Single faults come first, followed by sequences. Similar sequences are merged.
         """
         single = [
             FaultTrace((item.event,), item.outages, (item.inputs,))

@@ -9,7 +9,7 @@ from hasim.i18n import translate
 
 
 class Verdict(StrEnum):
-    """The overall result of a check. ``hasim check`` exits with 0, 1 and 2, respectively.
+    """The overall result of a check. ``hasim check`` exits with 0 (pass), 1 (fail), or 2 (inconclusive).
 
     Examples
     --------
@@ -49,7 +49,7 @@ class CheckResult:
 
     @property
     def verdict(self) -> Verdict:
-        """INCONCLUSIVE if there is a gap, whatever was found; otherwise FAIL if there is a failure."""
+        """INCONCLUSIVE if there are any gaps, FAIL if there are failures but no gaps, and PASS otherwise."""
         if self.gaps:
             return Verdict.INCONCLUSIVE
         return Verdict.FAIL if self.failures else Verdict.PASS

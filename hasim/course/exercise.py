@@ -338,7 +338,7 @@ class TaskExercise:
     def validate(self, lang: str = "en") -> None:
         """Check the goals and misconceptions against the initial cluster.
 
-        `verify`, `hasim.lab.exercise` and grading call this method automatically.
+        `verify`, `hasim.lab.exercise`, and grading call this method automatically.
 
         Parameters
         ----------

@@ -1,6 +1,6 @@
 """Explanations of scores, and of the state of resources and nodes.
 
-`resource` and `node` explain a CIB, and `live_cluster` adds what only a running simulation knows. `causes` finds
+`resource` and `node` explain a CIB, and `live_cluster` adds facts that require a running simulation. `causes` finds
 candidate causes, `counterfactual` verifies them with the scheduler, and `remedies` finds changes that help. The
 package exports only the score breakdown, which keeps its import cheap.
 """

@@ -29,7 +29,7 @@ class Explanation:
     subject : str
         Name of the resource or node.
     situation : str
-        Identifier of the state, such as "here", "moves", "nowhere" or "blocked".
+        Identifier of the state, such as "here", "moves", "nowhere", or "blocked".
     fields : mapping of str to str
         Values for the message ``situation.<situation>``.
     causes : tuple of Cause
@@ -37,7 +37,7 @@ class Explanation:
     is_proven : bool
         False if removing the causes did not change the scheduler's decision, so that they are only likely.
     notes : tuple of str
-        Additional sentences, such as a planned fencing.
+        Additional sentences, such as a note about planned fencing.
     lang : str
         Language of the text.
     primitive : str
@@ -45,7 +45,7 @@ class Explanation:
     nodes : tuple of str
         The nodes on which the cluster reports the primitive as running.
     actual_state : str
-        A sentence about facts that the cluster does not know, or "".
+        A sentence about facts that the cluster has not detected, or "".
     warnings : tuple of str
         Mistakes in the resource's constraints. The first one is the `cause` if nothing else is wrong.
 
@@ -174,7 +174,7 @@ class Explanation:
         return join_sentences([sentence, self.actual_state], lang)
 
     def format_lines(self) -> list[str]:
-        """Format the cause, the notes, the evidence and the remedies.
+        """Format the cause, the notes, the evidence, and the remedies.
 
         Returns
         -------

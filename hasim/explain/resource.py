@@ -74,7 +74,7 @@ def explain_resource(
     now : int
         Time of the decision in seconds since the epoch.
     resource : str
-        Resource id. For a group, clone or bundle, the member with the most serious problem is explained.
+        Resource id. For a group, clone, or bundle, the member with the most serious problem is explained.
     lang : str, default "en"
         Language of the text.
     facts : RuntimeFacts, optional

@@ -170,7 +170,7 @@ def list_scores(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[tuple[str, st
     Returns
     -------
     list of (str, str, str, int)
-        The reporting Pacemaker function, resource, node and score, in the order of computation.
+        The reporting Pacemaker function, resource, node, and score, in the order of computation.
 
     Examples
     --------

@@ -1,4 +1,4 @@
-"""Export a session as a self-contained HTML report that needs no kernel, network or scripts."""
+"""Export a session as a self-contained HTML report that needs no kernel, network, or scripts."""
 
 import logging
 from collections.abc import Callable, Iterator, Sequence

@@ -79,7 +79,7 @@ class ImportedConfig:
     Attributes
     ----------
     format : {"cib", "crm", "script", "pcs"}
-        The detected input format: XML, crm statements, pcs commands or ``pcs config`` output.
+        The detected input format: XML, crm statements, pcs commands, or ``pcs config`` output.
     mode : ImportMode
         Whether `create_session` can run it.
     cib : hasim.cib.Cib
@@ -87,9 +87,9 @@ class ImportedConfig:
     dialect : hasim.cib.Dialect
         The inferred Pacemaker version.
     notes : tuple of ImportNote
-        What was guessed, skipped or replaced.
+        What was guessed, skipped, or replaced.
     sanitized : hasim.cib.Cib or None
-        The configuration without secrets, comments and surrounding text; None if the input had none of these.
+        The configuration without secrets, comments, and surrounding text; None if the input had none of these.
     stack_options : mapping
         The ``corosync_conf`` and ``sbd`` arguments for `Session`, if the input has such settings.
 
@@ -165,7 +165,7 @@ class ImportedConfig:
         Returns
         -------
         str or None
-            `sanitized` as crm statements if the input was, else as XML. None if the input itself is safe.
+            `sanitized` as crm statements for crm input, and as XML otherwise. None if the input itself is safe.
         """
         if self.sanitized is None:
             return None

@@ -90,7 +90,7 @@ _Cause = tuple[DifferenceReason, tuple[str, ...]]
 
 @dataclass(frozen=True, slots=True)
 class ForecastDifference:
-    """A node or resource that does not end up as the scheduler predicts for the imported file.
+    """A node or resource that does not reach the state that the scheduler predicts for the imported file.
 
     Attributes
     ----------
@@ -104,7 +104,7 @@ class ForecastDifference:
     reason : DifferenceReason
         The event that changed the outcome.
     causes : tuple of str
-        The nodes, attributes or operations that `reason` refers to.
+        The nodes, attributes, or operations that `reason` refers to.
 
     Examples
     --------

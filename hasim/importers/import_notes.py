@@ -81,7 +81,7 @@ class ImportNote:
     Attributes
     ----------
     key : str
-        The kind of difference, such as "nodes.guessed", "secrets" or "stand-in" (a stub replaces an agent).
+        The kind of difference, such as "nodes.guessed", "secrets", or "stand-in" (a stub replaces an agent).
     tag : str
         The XML tag of the affected elements.
     ids : tuple of str

@@ -1,4 +1,4 @@
-"""The notebook interface: the Board, the cell magics and the building blocks of lessons.
+"""The notebook interface: the Board, the cell magics, and the building blocks of lessons.
 
 ================ ====================================================================
 `Board`          an animated diagram of a cluster, with controls to break and fix it
@@ -11,7 +11,7 @@
 `start_lesson`   show the initial cluster of a lesson
 `show_progress`  show which lessons the learner has completed
 `demo`           show the demo of a lesson
-`exercise`       show an exercise with its own cluster, goals and hints
+`exercise`       show an exercise with its own cluster, goals, and hints
 `practice`       show the exercise that is due for review
 `short_test`     show the test that is taken before and after the course
 `language`       return the language of the open lesson

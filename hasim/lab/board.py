@@ -21,12 +21,12 @@ if TYPE_CHECKING:
 
 
 class Board:
-    """An animated diagram of a session's cluster, with controls to operate, break and repair it.
+    """An animated diagram of a session's cluster, with controls to operate, break, and repair it.
 
     Make it the last expression of a cell to display it. The cell magics use the session of the newest Board.
 
-    The methods do what the buttons do: they apply a command, let the cluster settle and update the diagram, and
-    one `undo` reverts all of that. A rejected command raises the same error as the `Session` method of that name.
+    Like the buttons, the methods apply a command, let the cluster settle, and update the diagram. One `undo` reverts
+    the whole call. A rejected command raises the same error as the `Session` method of that name.
 
     Parameters
     ----------
@@ -36,7 +36,7 @@ class Board:
         The language of the user interface, such as "en" or "ja". Defaults to that of the session.
     autosave : bool or str, optional
         Where the session is saved after each input: True for the folder ``.hasim`` beside the notebook, the path of
-        another folder, or False for nowhere. By default the environment variable ``HASIM_AUTOSAVE`` decides; if it is
+        another folder, or False to disable saving. The default comes from ``HASIM_AUTOSAVE``. If that variable is
         unset, sessions are saved in notebooks but not in Voila.
     script : iterable of dict, str or Path, optional
         A demo to step through: session inputs with optional ``note`` and ``hide`` keys, or the path of a session
@@ -125,7 +125,7 @@ class Board:
 
     @property
     def large(self) -> bool:
-        """Whether the Board fills the window in large type, for a projector. Can be set."""
+        """Whether the Board fills the window in large type, for a projector. This property is writable."""
         return self.controller.large
 
     @large.setter
@@ -173,7 +173,7 @@ class Board:
         self.controller.settle()
 
     def undo(self) -> None:
-        """Revert the last click, method call or cell that changed the session."""
+        """Revert the last click, method call, or cell that changed the session."""
         self.controller.undo()
 
     def redo(self) -> None:
@@ -194,7 +194,7 @@ class Board:
         Parameters
         ----------
         session : Session
-            The session to show. It may have other nodes.
+            The session to show. Its nodes can differ from those of the current session.
         note : str, optional
             The text for the status bar.
         """

@@ -60,7 +60,7 @@ class ClusterStatus:
 
     @property
     def settled(self) -> Table:
-        """The roles in ``resources`` without those with an operation in progress."""
+        """The roles in ``resources``, excluding instances that have an operation in progress."""
         return {
             resource: {node: role for node, role in places.items() if (resource, node) not in self.changing}
             for resource, places in self.resources.items()

@@ -17,7 +17,7 @@ class PlotAccessor:
     """Plot a session with matplotlib.
 
     ``session.plot()`` shows placement and fail counts in one figure. The methods ``placement``, ``failcounts``,
-    ``history``, ``constraints``, ``transition`` and ``scores`` draw one plot each. All of them follow ``rcParams``.
+    ``history``, ``constraints``, ``transition``, and ``scores`` draw one plot each. All of them follow ``rcParams``.
 
     Parameters
     ----------
@@ -77,7 +77,7 @@ class PlotAccessor:
         return plot_placement(self._session, ax=ax, lang=lang)
 
     def failcounts(self, ax: Axes | None = None, *, lang: str | None = None) -> Axes:
-        """Plot fail counts, migration thresholds, outages and actions over time.
+        """Plot fail counts, migration thresholds, outages, and actions over time.
 
         Parameters
         ----------
@@ -115,7 +115,7 @@ class PlotAccessor:
         return plot_history(self._session, ax=ax, lang=lang)
 
     def constraints(self, ax: Axes | None = None, *, lang: str | None = None) -> Axes:
-        """Plot the location, colocation, ordering and ticket constraints.
+        """Plot the location, colocation, ordering, and ticket constraints.
 
         Parameters
         ----------

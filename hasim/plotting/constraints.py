@@ -46,7 +46,7 @@ class _Hyperedge(NamedTuple):
 
 
 def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
-    """Plot the location, colocation, order and ticket constraints.
+    """Plot the location, colocation, ordering, and ticket constraints.
 
     Each constraint is a labeled arrow. Members of groups and clones are listed in the box of their parent.
 
@@ -62,7 +62,7 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     Returns
     -------
     matplotlib.axes.Axes
-        Its label is the alternative text. A note counts the constraints that do not fit.
+        Its label is the alternative text. A note shows how many constraints do not fit.
 
     Examples
     --------

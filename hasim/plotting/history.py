@@ -69,7 +69,7 @@ def plot_history(
     lang : {"en", "ja"}, optional
         The language of the labels. Defaults to that of the session.
     legend : bool, default True
-        Whether to explain the outage bands.
+        Whether to show a legend for the outage bands.
 
     Returns
     -------

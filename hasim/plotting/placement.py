@@ -72,8 +72,8 @@ def plot_placement(
     """Plot the nodes and the resources on them.
 
     A line connects each node to the resources that actually run on it: the edges of ``Session.placement_graph()``.
-    The plot also shows fail counts, bans and instances that the cluster incorrectly reports as running. Scissors
-    mark the hosts that a node cannot reach. If the Axes is too small, the plot says how much it omits.
+    The plot also shows fail counts, bans, and instances that the cluster incorrectly reports as running. Scissors
+    mark the hosts that a node cannot reach. If the Axes is too small, the plot shows how many items were omitted.
 
     Parameters
     ----------
@@ -83,7 +83,7 @@ def plot_placement(
     lang : {"en", "ja"}, optional
         Defaults to the language of the session.
     highlight : collection of str, optional
-        The items to outline, such as ``"node:node1"``, ``"resource:httpd@node1"`` or ``"link:node1|node2"``.
+        The items to outline, such as ``"node:node1"``, ``"resource:httpd@node1"``, or ``"link:node1|node2"``.
 
     Returns
     -------

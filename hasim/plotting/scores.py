@@ -46,7 +46,7 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     Returns
     -------
     matplotlib.axes.Axes
-        Its label is the alternative text. A note counts the resources and nodes that do not fit.
+        Its label is the alternative text. A note shows how many resources and nodes do not fit.
 
     Examples
     --------

@@ -49,7 +49,7 @@ def plot_transition(
     Returns
     -------
     matplotlib.axes.Axes
-        Its label is the alternative text. A note counts the actions that do not fit.
+        Its label is the alternative text. A note shows how many actions do not fit.
 
     Raises
     ------

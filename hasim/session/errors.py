@@ -12,7 +12,7 @@ MAX_CHOICES = 16
 
 
 class UnknownNameError(SessionError, KeyError):
-    """A resource, node or other name does not exist. This is both a `ValueError` and a `KeyError`."""
+    """A resource, node, or other name does not exist. This is both a `ValueError` and a `KeyError`."""
 
     name: object = None
     """The name that was not found."""
@@ -22,7 +22,7 @@ class UnknownNameError(SessionError, KeyError):
 
 
 class VerbError(SessionError):
-    """A verb such as `Session.move` is not possible in the current state, or its command failed."""
+    """An action such as `Session.move` is not possible in the current state, or its command failed."""
 
 
 def check_name(kind: str, name: object, known: Iterable[object], lang: str) -> None:

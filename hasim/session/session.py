@@ -124,8 +124,8 @@ class Session(VerbMixin):
         The initial state: a running web cluster, a running cluster without resources, servers without cluster
         software, or machines built to fit `cib` (see `from_config`).
     dialect : {"1.1", "2.1", "3.0"}, optional
-        Pacemaker version whose syntax and output the tools use. It does not affect scheduling. By default, the
-        version that `os` ships, or "2.1".
+        Pacemaker version whose syntax and output the tools use. It does not affect scheduling. By default, the version
+        that `os` provides, or "2.1".
     nodes : list of str, optional
         Names of 1 to 16 cluster nodes. By default, those in `cib`, or node1 and node2.
     remotes : list of str, optional
@@ -147,15 +147,15 @@ class Session(VerbMixin):
     sbd : mapping of str to str, optional
         Variables of /etc/sysconfig/sbd, such as ``SBD_WATCHDOG_TIMEOUT``, for the scenario "own". Enables SBD.
     os : {"el7", "el9", "el10", "sles15", "ubuntu"}, optional
-        Linux distribution, which sets the package manager, package names, paths and defaults. By default, the
+        Linux distribution, which sets the package manager, package names, paths, and defaults. By default, the
         CentOS servers of the lessons.
     addresses : list of str, optional
         One IPv4 address per machine, such as ``"192.168.122.101/24"``, all in one subnet. The prefix length defaults
         to 24, and the gateway has the first free address. By default, 192.168.0.201 and the following addresses.
-        A further address per machine, listed after these, describes a second link and implies ``links=2``.
+        To add a second link, append one more address per machine, which implies ``links=2``.
     interface : str or list of str, optional
-        Name of the network interface. By default, eth0 if `os` is given and ens33 otherwise. Two names, as a list or
-        separated by a comma, are those of two links and imply ``links=2``.
+        Name of the network interface. By default, eth0 if `os` is given and ens33 otherwise. To use two links, pass two
+        names as a list or separated by a comma. This implies ``links=2``.
     system_vg : str, optional
         Name of the LVM volume group on each machine's system disk, which has free space. ``{node}`` in the name
         stands for the host name. The default is the distribution's usual name, if `os` is given and it has one.
@@ -240,8 +240,8 @@ class Session(VerbMixin):
     ) -> Self:
         r"""Create a running cluster from an existing configuration.
 
-        A CIB with a status section resumes from that status. Otherwise the resources are already started. Passwords are
-        masked, and agents that are not simulated are replaced by stubs.
+        A CIB with a status section resumes from that status. Otherwise, the session begins with the resources running.
+        Passwords are masked, and agents that are not simulated are replaced by stubs.
 
         Parameters
         ----------
@@ -252,7 +252,7 @@ class Session(VerbMixin):
             All cluster nodes, including any that `source` defines. By default, the nodes that it defines or mentions,
             or node1 and node2.
         corosync_conf : str, bytes or pathlib.Path, optional
-            The cluster's corosync.conf, which supplies the timeouts, up to two links, the votes and the quorum device.
+            The cluster's corosync.conf, which supplies the timeouts, up to two links, the votes, and the quorum device.
             By default, these come from pcs commands or output in `source`, or else from the release's defaults.
         dialect : {"1.1", "2.1", "3.0"}, optional
             By default, inferred from `source`.
@@ -278,8 +278,9 @@ class Session(VerbMixin):
         Warns
         -----
         UserWarning
-            If lines, failed commands or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
-            will not end up as the scheduler predicts for `source`. The warning gives the reason for each difference.
+            If lines, failed commands, or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
+            will not reach the state that the scheduler predicts for `source`. The warning gives the reason for each
+            difference.
 
         Examples
         --------
@@ -376,7 +377,7 @@ class Session(VerbMixin):
 
     @property
     def world(self) -> World:
-        """The current immutable state of all machines, the network and the cluster software."""
+        """The current immutable state of all machines, the network, and the cluster software."""
         return self._steps[-1].world if self._steps else self._initial_world
 
     @property
@@ -529,12 +530,12 @@ class Session(VerbMixin):
         return cluster_status.find_running(self.world)
 
     def constraint_graph(self) -> nx.MultiDiGraph[str]:
-        """Return the constraints as a graph, with resource sets, tags and patterns expanded.
+        """Return the constraints as a graph, with resource sets, tags, and patterns expanded.
 
         Returns
         -------
         networkx.MultiDiGraph
-            Resources, nodes and tickets by id, with an edge per constraint and pair.
+            Resources, nodes, and tickets by id, with an edge per constraint and pair.
             `hasim.views.constraints.build_constraint_graph` lists the attributes.
 
         Examples
@@ -585,11 +586,11 @@ class Session(VerbMixin):
             node has the name of its connection resource, so their shared vertex has both flags set.
 
             * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
-              ``node_type`` ("member", "remote" or "guest").
+              ``node_type`` ("member", "remote", or "guest").
             * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
               limit) and ``fail_counts`` (by node).
-            * Edges have ``role`` (None if unknown to the cluster), ``fail_count`` and ``state``: "running",
-              "duplicate", "untracked" (unknown to the cluster), "pending", "failed" or "blocked".
+            * Edges have ``role`` (None if unknown to the cluster), ``fail_count``, and ``state``: "running",
+              "duplicate", "untracked" (unknown to the cluster), "pending", "failed", or "blocked".
 
         Examples
         --------
@@ -620,7 +621,8 @@ class Session(VerbMixin):
         Returns
         -------
         CommandResult
-            ``stdout``, ``stderr`` and ``exit``. A failed command does not raise; the status is 255 if the node is off.
+            ``stdout``, ``stderr``, and ``exit``. A failed command does not raise an exception. The status is 255 if the
+            node is off.
 
         Raises
         ------
@@ -650,7 +652,7 @@ class Session(VerbMixin):
         Returns
         -------
         CommandResult
-            ``exit`` is 1 and ``stderr`` has the reason if the file cannot be written.
+            ``exit`` is 1 and ``stderr`` contains the reason if the file cannot be written.
 
         Raises
         ------
@@ -666,9 +668,9 @@ class Session(VerbMixin):
         return self.apply(WriteAction(node, path, text)).result
 
     def fault(self, kind: str, **where: Any) -> Step:
-        """Inject or repair a power, network or disk fault.
+        """Inject or repair a power, network, or disk fault.
 
-        The cluster reacts only as time passes: call `settle` or `wait` afterwards.
+        The cluster reacts only as time passes: call `settle` or `wait` afterward.
 
         Parameters
         ----------
@@ -693,7 +695,7 @@ class Session(VerbMixin):
         Raises
         ------
         SessionError
-            If a keyword is missing, or the kind, a keyword or its value is unknown.
+            If a keyword is missing, or the kind, a keyword, or its value is unknown.
 
         Examples
         --------
@@ -766,7 +768,7 @@ class Session(VerbMixin):
         return self._append(step)
 
     def settle(self) -> bool:
-        """Advance the simulated time until the cluster is idle, by at most 600 seconds.
+        """Advance the simulated time until the cluster is idle or 600 seconds have passed.
 
         Returns
         -------
@@ -791,7 +793,7 @@ class Session(VerbMixin):
         Returns
         -------
         Step or None
-            None if there is no event within the limit; no time passes then.
+            None if there is no event within the limit, in which case no time passes.
 
         Examples
         --------
@@ -954,7 +956,7 @@ class Session(VerbMixin):
         return bool(self._undone)
 
     def undo(self) -> bool:
-        """Revert the last verb, click, `undo_group` block or single input.
+        """Revert the last action (such as `kill`), click, `undo_group` block, or single input.
 
         Use `seek` to move by individual inputs.
 
@@ -1158,8 +1160,8 @@ class Session(VerbMixin):
         """Return an equivalent session without the passwords that were typed into it.
 
         Links, reports, and animations are created from this session. Passwords are recognized by their context, such as
-        ``password=X``, ``mysql -pX`` or ``user/X@db``. A replay verifies that every input has the same exit status,
-        events and placement.
+        ``password=X``, ``mysql -pX``, or ``user/X@db``. A replay verifies that every input has the same exit status,
+        events, and placement.
 
         Returns
         -------
@@ -1296,7 +1298,7 @@ class Session(VerbMixin):
         return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
 
     def timeline(self) -> Timeline:
-        """Return the data behind `placement`, `failcounts`, `downtime` and the time plots, without using pandas.
+        """Return the data behind `placement`, `failcounts`, `downtime`, and the time plots, without using pandas.
 
         Returns
         -------
@@ -1350,7 +1352,7 @@ class Session(VerbMixin):
         -------
         pandas.DataFrame
             One row per period, ordered by start. The columns are ``resource``, ``node``, ``role`` ("Started",
-            "Promoted" or "Unpromoted"), ``start`` and ``end`` (float, simulated seconds). ``end`` is NaN while the
+            "Promoted", or "Unpromoted"), ``start``, and ``end`` (float, simulated seconds). ``end`` is NaN while the
             resource still runs, so those rows match `running`.
 
         Examples
@@ -1376,7 +1378,7 @@ class Session(VerbMixin):
             - "cleanup" or "expired": it was cleared by a user or by ``failure-timeout``.
             - "lost": the node left the cluster or was fenced, which erases its transient attributes.
             - "initial": it was part of the starting state, such as an imported status.
-            - "synchronized": it was taken over from another node's CIB.
+            - "synchronized": it was copied from another node's CIB.
 
         Examples
         --------
@@ -1396,19 +1398,20 @@ class Session(VerbMixin):
 
         A resource is up if a machine that is connected to the network runs all of its members or, for a promotable
         clone, a promoted instance, and no second machine holds the same address or writes the same data. The plots and
-        ``hasim check`` use the same rule. Planned stops count; firewalls and application errors do not.
+        ``hasim check`` use the same rule. Planned stops count as downtime, but firewall rules and application errors do
+        not.
 
         Parameters
         ----------
         resource : str, optional
-            A primitive, group, clone or bundle. By default, all top-level resources except fence devices, monitoring
+            A primitive, group, clone, or bundle. By default, all top-level resources except fence devices, monitoring
             agents such as ping, and resources that were disabled throughout.
 
         Returns
         -------
         pandas.DataFrame
             One row per outage of a resource. The columns are ``resource``, ``reason`` ("not running", "not promoted",
-            "unreachable" or "multiple active", at the start), ``start``, ``end`` and ``seconds`` (float, simulated
+            "unreachable", or "multiple active", at the start), ``start``, ``end``, and ``seconds`` (float, simulated
             seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far.
 
         Raises
@@ -1443,7 +1446,7 @@ class Session(VerbMixin):
         -------
         pandas.DataFrame
             One row per score, in the order of computation; empty if there is no CIB. The columns are ``step`` (the
-            Pacemaker function that reports the score), ``resource``, ``node`` and ``score`` (int; INFINITY is
+            Pacemaker function that reports the score), ``resource``, ``node``, and ``score`` (int; INFINITY is
             1000000). A resource and node can appear in several steps.
 
         Examples
@@ -1545,7 +1548,7 @@ class Session(VerbMixin):
         resource : str
             Resource id.
         node : str, optional
-            Suggest how to get the resource onto this node.
+            Suggest how to place the resource on this node.
         lang : {"en", "ja"}, optional
             By default, the language of the session.
 

@@ -72,7 +72,7 @@ class Step:
         -------
         dict
             ``stdout``, ``stderr``, ``exit``, ``time`` (seconds), ``settled``, ``running``, ``views`` by node, and the
-            ``nodes``, ``resources`` and ``failcounts`` of the first view.
+            ``nodes``, ``resources``, and ``failcounts`` of the first view.
         """
         node_views = {node: _serialize_view(view) for node, view in read_statuses(self.world).items()}
         first: Mapping[str, Any] = next(iter(node_views.values()), {})

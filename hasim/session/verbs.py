@@ -69,14 +69,14 @@ class VerbMixin(ABC):
     def kill(self, resource: str, node: str | None = None, *, settle: bool = True) -> None:
         """Make a running resource fail without notifying Pacemaker.
 
-        A daemon and its workers get SIGKILL. An address, mount or state file is removed. A DRBD device or LVM volume
+        A daemon and its workers get SIGKILL. An address, mount, or state file is removed. A DRBD device or LVM volume
         is unmounted and deactivated. For a remote connection, the daemon on the remote node is killed. Anything else
         is stopped through its agent. Pacemaker detects the failure at the next monitor operation, if there is one.
 
         Parameters
         ----------
         resource : str
-            Resource id. A group or clone stands for all its members, and a bundle for its containers.
+            Resource id. A group or clone selects all of its members, and a bundle selects its containers.
         node : str, optional
             Node on which to kill the resource. By default, every node on which it is running.
         settle : bool, default True
@@ -123,13 +123,13 @@ class VerbMixin(ABC):
         Parameters
         ----------
         resource : str
-            Id of a primitive, group, clone or bundle.
+            Id of a primitive, group, clone, or bundle.
         node : str, optional
             Node whose failures to clear. By default, all nodes.
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
-            Record a command of crmsh, pcs or Pacemaker's low-level tools.
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
@@ -155,13 +155,13 @@ class VerbMixin(ABC):
     def move(self, resource: str, node: str, force: bool = False, *, settle: bool = True, tools: str = CRM) -> None:
         """Add a location constraint that moves a resource to a node.
 
-        The constraint stays until `unmove` removes it. It does not override a ban, standby mode or a reached
-        migration threshold on the destination; use `why` if the resource does not move.
+        The constraint stays until `unmove` removes it. It does not override a ban, standby mode, or a migration
+        threshold that was reached on the destination. Use `why` if the resource does not move.
 
         Parameters
         ----------
         resource : str
-            Resource id. A member of a clone or bundle stands for its parent. For a promotable clone, the promoted
+            Resource id. For a member of a clone or bundle, the parent is moved. For a promotable clone, the promoted
             role moves.
         node : str
             Destination node.
@@ -171,7 +171,7 @@ class VerbMixin(ABC):
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
-            Record a command of crmsh, pcs or Pacemaker's low-level tools.
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
@@ -203,7 +203,7 @@ class VerbMixin(ABC):
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
-            Record a command of crmsh, pcs or Pacemaker's low-level tools.
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
@@ -233,7 +233,7 @@ class VerbMixin(ABC):
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
-            Record a command of crmsh, pcs or Pacemaker's low-level tools.
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------
@@ -263,7 +263,7 @@ class VerbMixin(ABC):
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
-            Record a command of crmsh, pcs or Pacemaker's low-level tools.
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
         Raises
         ------

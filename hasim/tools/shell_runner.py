@@ -102,7 +102,7 @@ _READS_INPUT = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class CommandResult:
-    """The standard output, standard error and exit status of a command line."""
+    """The standard output, standard error, and exit status of a command line."""
 
     stdout: str = ""
     stderr: str = ""

@@ -26,7 +26,7 @@ _Edges = Iterator[tuple[str, str | None, dict[str, Any]]]
 
 
 def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
-    """Build the constraint graph of a session, world or CIB.
+    """Build the constraint graph of a session, world, or CIB.
 
     Parameters
     ----------
@@ -36,9 +36,9 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     Returns
     -------
     networkx.MultiDiGraph
-        Nodes are resource ids, node names and ticket names. A name that is already taken gets a prefix, as in
-        ``"node:remote1"``. All have ``name`` and ``kind`` (primitive, group, clone, promotable, bundle, node or
-        ticket). Tickets have ``state`` (granted, standby or revoked). Resources have ``parent``, ``children`` and
+        Nodes are resource ids, node names, and ticket names. A name that is already taken gets a prefix, as in
+        ``"node:remote1"``. All have ``name`` and ``kind`` (primitive, group, clone, promotable, bundle, node, or
+        ticket). Tickets have ``state`` (granted, standby, or revoked). Resources have ``parent``, ``children``, and
         ``unmatched_rules``, the edge attributes of location rules that currently match no node.
 
         Edges have the constraint's ``id`` and a ``kind``, which determines the direction and the other attributes:

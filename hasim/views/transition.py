@@ -31,12 +31,12 @@ MAX_REDUCED_ACTIONS: Final = 400
 
 
 def build_transition_graph(source: SchedulerSource, number: int | None = None) -> nx.DiGraph[int]:
-    """Build the graph of a transition of a session, world or CIB.
+    """Build the graph of a transition of a session, world, or CIB.
 
     Parameters
     ----------
     source : Session, World or Cib
-        A world knows only the transitions of its last input, and a CIB only the next one.
+        A world provides only the transitions of its last input, and a CIB provides only the next transition.
     number : int, optional
         The transition number in the log. Each DC counts from 0; the latest match is used. Defaults to the running
         transition, then to the one that the scheduler would start now, then to the most recent one with actions.
@@ -46,12 +46,12 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     networkx.DiGraph
         Nodes are action ids, with an edge to each action that waits for them. Node attributes are ``key`` (such as
         ``"vip_start_0"``), ``operation``, ``detail`` (fencing action or notification type), ``resource``, ``node``,
-        ``interval`` (seconds), ``pseudo`` and ``state`` (pending, in-flight, completed, failed, skipped, or
+        ``interval`` (seconds), ``pseudo``, and ``state`` (pending, in-flight, completed, failed, skipped, or
         unconfirmed if no result was recorded).
 
-        Graph attributes are ``status`` (planned, running, past or unavailable), ``number``, ``dc``, ``time``
+        Graph attributes are ``status`` (planned, running, past, or unavailable), ``number``, ``dc``, ``time``
         (session time of a past transition in seconds, negative during startup) and ``blocked``. Unless `number` is
-        given, ``blocked`` lists the ``operation``, ``resource``, ``node`` and ``reason`` of required actions that
+        given, ``blocked`` lists the ``operation``, ``resource``, ``node``, and ``reason`` of required actions that
         currently cannot run.
         Attributes that do not apply are None.
 

@@ -186,7 +186,7 @@ def compare_configs(
     Returns
     -------
     ConfigComparison
-        Downtimes count as different if they differ by at least 5 seconds and 50 %, or if only one is zero.
+        Downtimes count as different if they differ by at least 5 seconds and 50%, or if only one is zero.
 
     Examples
     --------

@@ -1,4 +1,4 @@
-"""The exam: four tasks whose details are derived from a number chosen by the teacher.
+"""The exam: four tasks whose details are derived from a number chosen by the instructor.
 
 Names, addresses, nodes and faults vary with the number. Each task also requires a value that only its text states, so
 no fixed script solves it for every number.

@@ -33,7 +33,7 @@ class SessionGrade:
     done : bool
         Whether the exercise is solved.
     goals_met, goals : int
-        The number of goals met, and of all goals.
+        The number of goals met and the total number of goals.
     points : int
         100 if solved. Otherwise the net number of goals gained, as a percentage of those initially unmet.
     misconception : str
@@ -41,7 +41,7 @@ class SessionGrade:
     inputs : int
         The number of inputs that the learner made.
     seconds : float
-        The simulated time that they took.
+        The simulated time that those inputs took.
     fingerprint : str
         A hash of the learner's actions, for detecting identical work. Empty for quizzes and if there are no
     actions.
@@ -87,7 +87,7 @@ def grade_session(
     exercises : list of Exercise, optional
         Your own exercises, which are graded in addition to the built-in ones.
     exam : int, default 1
-        The exam number chosen by the teacher. Exam sessions with another number are rejected.
+        The exam number chosen by the instructor. Exam sessions with another number are rejected.
     lang : str, default "en"
         The language of the remark.
 

@@ -28,7 +28,7 @@ def load_exercise_file(path: str | PathLike[str], lang: str = "en") -> list[Exer
     ----------
     path : str or pathlib.Path
         A ``.py`` file or a notebook. In a notebook, only the cells that create a `TaskExercise` or a `QuizExercise`
-        are run. A variable can also hold a list, tuple or dict of exercises.
+        are run. A variable can also hold a list, tuple, or dict of exercises.
     lang : str, default "en"
         The language of error messages.
 

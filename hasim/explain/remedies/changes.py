@@ -66,7 +66,7 @@ class RemedyChange:
     key : str
         The kind of change, such as "cleanup" or "ban". Its message is ``change.<key>``.
     crm, pcs, low : str
-        Equivalent command lines for crmsh, pcs and the low-level tools; empty for powering a node on.
+        Equivalent command lines for crmsh, pcs, and the low-level tools; empty for powering a node on.
     edit : callable
         Applies the change to a `Cib` and returns the result.
     fields : mapping of str to str

@@ -12,7 +12,7 @@ from hasim.i18n.display import display_text
 
 @dataclass(frozen=True, slots=True)
 class SideEffect:
-    """A move, start or stop of another resource.
+    """A move, start, or stop of another resource.
 
     Attributes
     ----------
@@ -39,7 +39,7 @@ class Remedy:
     Attributes
     ----------
     changes : tuple of RemedyChange
-        In the order in which to make them, letting the cluster settle after each.
+        The changes in order. Let the cluster settle after each one.
     effects : tuple of SideEffect
         What happens to other resources.
     risk : str
@@ -62,7 +62,7 @@ class Remedy:
 
     @property
     def commands(self) -> tuple[str, ...]:
-        """The crm command lines, in order. Powering a node on has none."""
+        """The crm command lines, in order. There is no command for powering on a node."""
         return tuple(change.crm for change in self.changes if change.crm)
 
     @property
@@ -81,7 +81,7 @@ class Remedy:
         return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
 
     def format_lines(self, lang: str) -> list[str]:
-        """Return the description, the commands and the side effects as lines in the language `lang`."""
+        """Return the description, the commands, and the side effects as lines in the language `lang`."""
         lines = [f"* {self.describe(lang)}"]
         for change in self.changes:
             if change.crm:

@@ -63,7 +63,7 @@ class RemedySearchResult:
     trial_count: int = 0
 
     def format_notes(self, lang: str = "en") -> list[str]:
-        """Describe a search that was unnecessary, unsuccessful or truncated.
+        """Describe a search that was unnecessary, unsuccessful, or truncated.
 
         Parameters
         ----------

@@ -17,7 +17,7 @@ from hasim.tools.equivalents.verbs import PCS
 def start_lesson(number: int, *, lang: str | None = None) -> tuple[Session, Board]:
     """Create the initial cluster of a lesson and display it on a Board.
 
-    This also registers the cell magics ``%%on``, ``%%write`` and ``%%predict``, which then act on the new cluster.
+    This also registers the cell magics ``%%on``, ``%%write``, and ``%%predict``, which then act on the new cluster.
 
     Parameters
     ----------

@@ -51,7 +51,7 @@ def exercise(
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
-    answer and the result from the autosave.
+    answer, and the result from the autosave.
 
     Parameters
     ----------

@@ -41,7 +41,7 @@ def import_cluster(source: str | Path | None = None, *, lang: str | None = None)
     Parameters
     ----------
     source : str or pathlib.Path, optional
-        A file name, or the configuration itself: CIB XML, crmsh text or pcs commands. A string is read as a file
+        A file name, or the configuration itself: CIB XML, crmsh text, or pcs commands. A string is read as a file
         name unless it contains a newline or ``<``. By default, the form starts empty.
     lang : str, optional
         The interface language. Defaults to the notebook's language.

@@ -23,7 +23,7 @@ FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE
 def practice(*, lang: str | None = None, today: date | None = None) -> ExercisePanel:
     """Show the exercise that is most overdue for review.
 
-    An exercise is due 1, 3, 7, 14, 30 and then 60 days after successive successes, and 1 day after a mistake.
+    An exercise is due 1, 3, 7, 14, 30, and then 60 days after successive successes, and 1 day after a mistake.
     Feedback decreases as the streak grows. If nothing is due, an exam task or generated exercise is chosen from the
     date.
 

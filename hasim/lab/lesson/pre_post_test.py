@@ -31,7 +31,7 @@ def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
     Parameters
     ----------
     phase : {"before", "after"}
-        Which test to show. The second also reports the score of the first.
+        Which test to show. The "after" test also reports the score of the "before" test.
     lang : str, optional
         The interface language. Defaults to the notebook's language.
 

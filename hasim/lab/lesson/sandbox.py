@@ -102,7 +102,7 @@ class SandboxPanel:
 
 
 def open_sandbox(*, os: str = DEFAULT_OS, lang: str | None = None, **environment: Any) -> SandboxPanel:
-    """Show freshly installed servers on a Board, and a form for changing their names, addresses and OS.
+    """Show freshly installed servers on a Board, and a form for changing their names, addresses, and OS.
 
     Parameters
     ----------
@@ -111,7 +111,7 @@ def open_sandbox(*, os: str = DEFAULT_OS, lang: str | None = None, **environment
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     **environment
-        Passed to :class:`hasim.session.Session`: `nodes`, `addresses`, `interface`, `system_vg`, `power_switch` or
+        Passed to :class:`hasim.session.Session`: `nodes`, `addresses`, `interface`, `system_vg`, `power_switch`, or
         `dialect`.
 
     Returns

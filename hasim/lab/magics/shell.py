@@ -87,7 +87,7 @@ def _suggest_on_magic(cell: str) -> None:
 def on(line: str, cell: str) -> None:
     """Run shell commands on simulated nodes and print their output (``%%on``).
 
-    Afterwards the cluster settles, unless the Board's `auto` is off or its clock is running. One undo reverts the
+    Afterward, the cluster settles, unless the Board's `auto` is off or its clock is running. One undo reverts the
     whole cell.
 
     Parameters
@@ -95,7 +95,7 @@ def on(line: str, cell: str) -> None:
     line : str
         Node names separated by spaces, or ``all``. The cell runs on each in turn.
     cell : str
-        The commands, one per line. A failing command does not raise.
+        The commands, one per line. A failed command does not raise an exception.
 
     Raises
     ------
@@ -129,7 +129,7 @@ def on(line: str, cell: str) -> None:
 def write(line: str, cell: str) -> None:
     """Save the cell as a file on simulated nodes (``%%write``).
 
-    Afterwards the cluster settles, as with ``%%on``.
+    Afterward, the cluster settles, as with ``%%on``.
 
     Parameters
     ----------

@@ -1,4 +1,4 @@
-"""Resource agents, which the executor runs to start, stop and monitor resources.
+"""Resource agents, which the executor runs to start, stop, and monitor resources.
 
 To add one, subclass :class:`ResourceAgent` in a module of this package and decorate it with :func:`register_agent`.
 See ``docs/how-to/extend.md`` for an example.

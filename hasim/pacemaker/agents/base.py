@@ -181,7 +181,7 @@ class ResourceAgent:
         return False
 
     def actions(self) -> dict[str, int]:
-        """Return the actions that the agent implements, each with its advised timeout in seconds."""
+        """Return the actions that the agent implements, each with its recommended timeout in seconds."""
         return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
 
     def execute(self, call: AgentCall) -> ActionOutcome:

@@ -483,7 +483,7 @@ def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[A
 
 
 def build_animations(before: World, steps: Sequence[Step], lang: str) -> list[ClusterAnimation]:
-    """Build one animation for each undo group, such as the steps of one verb.
+    """Build one animation for each undo group, such as the steps of one Board action.
 
     Parameters
     ----------
