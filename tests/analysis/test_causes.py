@@ -42,7 +42,7 @@ def check(monkeypatch: pytest.MonkeyPatch, text: str, *faults: Disturbance) -> s
 
 def test_fencing_level_with_unknown_device(monkeypatch: pytest.MonkeyPatch) -> None:
     report = check(monkeypatch, f"{BASE}{APP}fencing_topology a: power,pover b: power", POWER_LOSS)
-    assert "is missing, disabled, or unable to fence it (pover)" in report
+    assert "is missing, disabled, or unable to fence it (devices: pover)" in report
 
 
 def test_lost_tie_with_diskless_sbd(monkeypatch: pytest.MonkeyPatch) -> None:
