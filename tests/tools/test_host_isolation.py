@@ -11,6 +11,7 @@ PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
     *("course/notebooks.py", "course/spaced_repetition.py", "export/templating.py", "i18n/catalog.py"),
+    "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
 }
 """The modules that may access the host, outside `UPPER_LAYERS`."""
 UPPER_LAYERS = {"cli", "lab", "plotting", "views"}

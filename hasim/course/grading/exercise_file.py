@@ -46,7 +46,15 @@ def load_exercise_file(path: str | PathLike[str], lang: str = "en") -> list[Exer
 
     Examples
     --------
-    >>> exercises = load_exercise_file("exercises.py")  # doctest: +SKIP
+    >>> from pathlib import Path
+    >>> _ = Path("exercises.py").write_text('''
+    ... from hasim import Session
+    ... from hasim.course import TaskExercise, TaskGoal
+    ... goal = TaskGoal("httpd runs on node2", lambda s: s.running()["httpd"] == ["node2"])
+    ... task = TaskExercise(name="mine/move", title="Move", text="Move httpd.", setup=Session(), goals=[goal])
+    ... ''')
+    >>> [exercise.name for exercise in load_exercise_file("exercises.py")]
+    ['mine/move']
     """
     name = fspath(path)
     if not name.endswith((".py", ".ipynb")):
