@@ -49,7 +49,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
         "greedy": learners["greedy"].remarks,
         "hanako": (),
         "latin": ("latin.jsonl: cannot be read: not text in a known encoding; save it as UTF-8",),
-        "nested": ("nested.jsonl: no session: line 1 is nested too deeply",),
+        "nested": ("nested.jsonl: cannot be loaded: line 1 is nested too deeply",),
         "shape": learners["shape"].remarks,
     }
     assert learners["shape"].remarks
