@@ -13,6 +13,14 @@ from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
 from hasim.tools.tool_spec import ToolSpec
 from hasim.tools.tool_spec_registry import list_tools
 
+ARGUMENT_CHECKS_ONLY = (
+    "crm configure rsctest",
+    "crm configure validate-all",
+    "crm maintenance action",
+    "crm resource secret",
+)
+"""The commands that check their arguments and then report that they are not simulated."""
+
 
 def render_tools() -> Iterator[str]:
     """Yield an overview of the low-level tools, and the options of each."""
@@ -65,7 +73,8 @@ def _crm_row(command: CrmCommand, path: str) -> str:
     text = f"{_format_sentence(summary)} Usage: `{usage}`" if has_usage else _format_sentence(text)
     text = text.replace("|", "\\|")
     typed = f"{path} {command.usage}".rstrip().replace("|", "\\|")
-    return f"| `{typed}`{others} | {'yes' if command.modelled else '**no**'} | {text} |"
+    is_simulated = command.modelled and path not in ARGUMENT_CHECKS_ONLY
+    return f"| `{typed}`{others} | {'yes' if is_simulated else '**no**'} | {text} |"
 
 
 def render_pcs() -> Iterator[str]:
