@@ -219,7 +219,9 @@ LESSONS: Final = (
         minutes=30,
         topic="agents",
         prerequisite=10,
-        setup=_build_setup("property stonith-enabled=false no-quorum-policy=ignore"),
+        setup=_build_setup(
+            "property stonith-enabled=false no-quorum-policy=ignore", "rsc_defaults migration-threshold=10"
+        ),
     ),
 )
 """All lessons, in order."""

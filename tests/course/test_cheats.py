@@ -5,6 +5,7 @@ from collections.abc import Mapping
 import pytest
 
 from hasim.course import get_exercise
+from hasim.course.exercises.l21_ocf_agent import AGENT, format_agent
 
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
 IN_A_COMMENT = (
@@ -61,3 +62,20 @@ def test_removed_resource_is_reported() -> None:
     session.run("node1", "crm configure delete mail")
     marks = get_exercise("scores/home").evaluate(session).goals
     assert marks[-1] == ("mail: the original service has not been replaced", False)
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        format_agent(monitor="kill -0 $(cat $pidfile) || { sleep infinity & echo $! > $pidfile; }"),
+        format_agent().replace("exit $OCF_NOT_RUNNING", "exit $OCF_ERR_GENERIC"),
+        format_agent().replace('"$0" monitor && exit $OCF_SUCCESS', ""),
+    ],
+    ids=["monitor restarts the process", "monitor never returns 7", "start is not idempotent"],
+)
+def test_faulty_agent_is_rejected(script: str) -> None:
+    exercise = get_exercise("agents/monitor")
+    session = exercise.setup.create_session()
+    for node in session.nodes:
+        session.write(node, AGENT, script)
+    assert exercise.evaluate(session).done is False

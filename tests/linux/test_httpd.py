@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from hasim import Session
 from hasim.linux.process import find_pids
 from hasim.pacemaker import MutableCluster
 from tests.support.machines import run, stage
@@ -126,3 +127,13 @@ def test_reload_reads_the_configuration_again() -> None:
         run(bench, "curl -s http://127.0.0.1/").stdout,
         run(bench, "cat /run/httpd/httpd.pid").stdout,
     )
+
+
+def test_process_is_found_by_its_pid_file_but_not_in_proc() -> None:
+    session, pid_file = Session("tutorial"), "/etc/httpd/run/httpd.pid"
+    pid = session.run("node1", f"cat {pid_file}").stdout.strip()
+    assert session.run("node1", f"pgrep -F {pid_file}").stdout.split() == [pid]
+    assert "pidfile not valid" in session.run("node2", f"pgrep -F {pid_file}").stderr
+    for line in (f"[ -d /proc/{pid} ]", f"[[ -e /proc/{pid}/stat ]]", f"cat /proc/{pid}/cmdline", f"ls /proc/{pid}"):
+        result = session.run("node1", line)
+        assert (result.exit, "use kill -0" in result.stderr) == (3, True), line

@@ -52,9 +52,10 @@ APART: Final = TaskExercise(
     title=Message("Exercise 1: Keep two resources apart"),
     text=Message(
         "Two name servers, `dns1` and `dns2`, both prefer node1, so a failure of that node interrupts "
-        "both at once. Make them run on **different** nodes while both nodes are available. If only one "
-        "node is available, both name servers must run on it. Do not change the two existing location "
-        "constraints. **Check** tests the failure of each node."
+        "both at once. Make them run on **different** nodes while both nodes are available, even after "
+        "one of them is moved. If only one node is available, both name servers must run on it. Do not "
+        "change the two existing location constraints. **Check** tests the failure of each node and a ban "
+        "on each name server."
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": DNS_CONFIG}),
     goals=(

@@ -121,6 +121,13 @@ THRESHOLD: Final = TaskExercise(
                 "clean up earlier failures."
             ),
         ),
+        Misconception(
+            "late-failover",
+            lambda s: count_crashes_until_failover(s) * FIXED_INTERVAL > MAX_TOTAL,
+            Message(
+                "Each crash can add a whole monitor interval to the outage. Work out how many crashes fit in the target."
+            ),
+        ),
     ),
 )
 

@@ -3,13 +3,25 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import has_event
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
+from hasim.pacemaker.records import MonitorFailureRecord
 from hasim.session import Session
 from hasim.session.sandbox import simulate
 
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"
+CONFIGURATION: Final = "property stonith-enabled=false no-quorum-policy=ignore\nrsc_defaults migration-threshold=10\n"
+"""The threshold ends the restart loop that a monitor causes if it always fails."""
+MANUAL_TEST: Final = (
+    ("monitor", 7, 0),
+    *[("start", 0, 1)] * 2,
+    ("monitor", 0, 1),
+    *[("stop", 0, 0)] * 2,
+    ("monitor", 7, 0),
+)
+"""Each action, with the expected exit status and number of processes after it."""
 CHECK_PROCESS: Final = 'kill -0 "$(cat "$pidfile")" 2>/dev/null || exit $OCF_ERR_GENERIC'
 STOP_PROCESS: Final = '[ -f "$pidfile" ] && kill "$(cat "$pidfile")"\n        rm -f "$pidfile"'
 
@@ -52,7 +64,7 @@ def _build_setup(script: str) -> ExerciseSetup:
         {"at": "node1", "run": "crm configure primitive worker ocf:local:Worker op monitor interval=10s"},
         {"settle": True},
     )
-    return ExerciseSetup("two-servers", inputs, {"configure": "property stonith-enabled=false no-quorum-policy=ignore"})
+    return ExerciseSetup("two-servers", inputs, {"configure": CONFIGURATION})
 
 
 def list_process_nodes(session: Session) -> list[str]:
@@ -67,10 +79,28 @@ def move_to(session: Session, node: str) -> Session:
 
 
 def recovers_on(session: Session, node: str) -> bool:
-    """Return whether the process can run on the node alone, and is started again after it crashes there."""
+    """Return whether the process can run on the node alone, and the cluster restarts it after a crash there."""
     moved = move_to(session, node)
     crashed = simulate(moved, {"at": node, "run": "pkill -9 -x sleep"}, {"wait": 15})
-    return list_process_nodes(moved) == list_process_nodes(crashed) == [node]
+    is_detected = has_event(crashed, MonitorFailureRecord, since=len(moved.history))
+    return is_detected and list_process_nodes(moved) == list_process_nodes(crashed) == [node]
+
+
+def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
+    """Run the lesson's sequence of actions outside the cluster. Return whether it passes, and the error output."""
+    probe = simulate(session, {"at": node, "run": "crm_attribute -n maintenance-mode -v true"})
+    probe.run(node, f"pkill -9 -x sleep; rm -f {PID_FILE}; export OCF_ROOT=/usr/lib/ocf")
+    passed, errors = True, ""
+    for action, status, processes in MANUAL_TEST:
+        result = probe.run(node, f"{AGENT} {action}")
+        passed &= (result.exit, len(probe.run(node, "pgrep -x sleep").stdout.split())) == (status, processes)
+        errors += result.stderr
+    return passed, errors
+
+
+def _needs_cleanup(session: Session) -> bool:
+    cleaned = simulate(session, {"at": "node1", "run": "crm_resource --cleanup"})
+    return all(recovers_on(cleaned, node) for node in NODES) and not all(recovers_on(session, node) for node in NODES)
 
 
 def _is_fixed_on_one_node(session: Session) -> bool:
@@ -81,12 +111,38 @@ GOALS: Final = (
     TaskGoal(Message("the process is running on exactly one node"), lambda s: len(list_process_nodes(s)) == 1),
     TaskGoal(Message("the process is restarted after a crash on node1"), lambda s: recovers_on(s, "node1")),
     TaskGoal(Message("the process is restarted after a crash on node2"), lambda s: recovers_on(s, "node2")),
+    TaskGoal(
+        Message("the agent passes the manual test from section 3 on both nodes"),
+        lambda s: all(run_manual_test(s, node)[0] for node in NODES),
+    ),
 )
-ONE_NODE: Final = Misconception(
-    "one-node-only",
-    _is_fixed_on_one_node,
-    Message(
-        "The agent works on only one node. The cluster does not copy agents between nodes, so copy the file yourself."
+COMMON_MISTAKES: Final = (
+    Misconception(
+        "not-simulated",
+        lambda s: any("not simulated by hasim" in run_manual_test(s, node)[1] for node in NODES),
+        Message(
+            "The agent uses a feature that hasim does not simulate, so it cannot be checked. Run its actions manually to see which feature it is."
+        ),
+    ),
+    Misconception(
+        "stop-does-nothing",
+        lambda s: any(len(list_process_nodes(move_to(s, node))) > 1 for node in NODES),
+        Message(
+            "`stop` reports success but leaves the process running. After the resource moves, the process "
+            "runs on both nodes."
+        ),
+    ),
+    Misconception(
+        "not-cleaned-up",
+        _needs_cleanup,
+        Message("The agent works now, but an earlier failure still affects the resource. Clean it up."),
+    ),
+    Misconception(
+        "one-node-only",
+        _is_fixed_on_one_node,
+        Message(
+            "The agent works on only one node. The cluster does not copy agents between nodes, so copy the file yourself."
+        ),
     ),
 )
 
@@ -101,7 +157,7 @@ MONITOR: Final = TaskExercise(
     setup=_build_setup(format_agent(monitor="exit $OCF_SUCCESS")),
     goals=GOALS,
     misconceptions=(
-        ONE_NODE,
+        *COMMON_MISTAKES,
         Misconception(
             "pid-file-only",
             lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),
@@ -123,15 +179,7 @@ STOP: Final = TaskExercise(
     ),
     goals=GOALS,
     misconceptions=(
-        Misconception(
-            "stop-does-nothing",
-            lambda s: any(len(list_process_nodes(move_to(s, node))) > 1 for node in NODES),
-            Message(
-                "`stop` reports success but leaves the process running. After the resource moves, the process "
-                "runs on both nodes."
-            ),
-        ),
-        ONE_NODE,
+        *COMMON_MISTAKES,
         Misconception(
             "stop-fails",
             lambda s: len(list_process_nodes(s)) == 1 and not recovers_on(s, "node1"),

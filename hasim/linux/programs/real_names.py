@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.filesystem import FileSystem
+from hasim.linux.shell.conditions import reject_process_path
 
 _COMMANDS = """
     HDB SAPHanaSR-monitor SAPHanaSR-showAttr SUSEConnect SuSEfirewall2 VBoxManage aa-complain aa-disable aa-status
@@ -191,6 +192,7 @@ _REAL_PATHS = (
 
 def reject_real_file(tree: FileSystem, path: str) -> None:
     """Raise Unsupported if a path is missing here although a real server is likely to have it."""
+    reject_process_path(path)
     if path == "/var/log/messages" and not tree.exists(path) and not tree.exists("/usr/sbin/rsyslogd"):
         raise Unsupported(f"the file {path} on this server (use journalctl, which has the same messages)")
     if f"{path}/".startswith(_REAL_PATHS) and not tree.exists(path):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from hasim.cib import Unsupported
 from hasim.linux.filesystem import FileSystem, FileType, normalize_path
 
 UNARY = frozenset(f"-{letter}" for letter in "abcdefghkLnOGprsSuvwxzt")
@@ -15,10 +16,17 @@ class NotAnIntegerError(ValueError):
     """An operand is not an integer; ``str()`` is the operand."""
 
 
+def reject_process_path(path: str) -> None:
+    """Raise Unsupported for ``/proc/PID``, so that a running process is not taken for a missing one."""
+    if re.match(r"/proc/\d+(/|$)", path):
+        raise Unsupported(f"{path} (to check a process, use kill -0 PID or ps -p PID)")
+
+
 def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
     """Evaluate a unary test. The operand is a string for ``-n`` and ``-z``, otherwise a path."""
     if operator in ("-n", "-z"):
         return (operand != "") == (operator == "-n")
+    reject_process_path(normalize_path(operand, cwd))
     entry = tree.find(normalize_path(operand, cwd), follow=operator not in ("-L", "-h")) if operand else None
     if entry is None:
         return False

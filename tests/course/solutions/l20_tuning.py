@@ -27,6 +27,7 @@ CASES = (
         wrong={
             "shorter-interval": set_interval("10s"),
             "first-crash-moves": typed("node1", "crm resource meta httpd set migration-threshold 1"),
+            "late-failover": (),
         },
         also_right={
             "as a default": typed("node1", "crm configure rsc_defaults migration-threshold=2"),

@@ -93,7 +93,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
     page, press = journey.page, journey.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
     journey.lesson("01-failover.ipynb", "en")
-    explained = page.get_by_text("That was a failover")
+    explained = page.get_by_text("This is called a failover")
     explained.wait_for(state="hidden")
     page.click(".jp-Notebook .jp-MarkdownCell")
     page.evaluate(DELAY_TIMERS)

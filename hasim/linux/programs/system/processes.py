@@ -11,7 +11,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.linux.process import kill as send
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.time_formats import to_local_time
 
 _NAMES = {number: name for name, number in SIGNALS.items()}
@@ -173,8 +173,16 @@ def pidof(context: MachineContext, arguments: list[str]) -> int:
     return int(not pids)
 
 
+def _read_pid_file(context: MachineContext, name: str, operand: str) -> int:
+    path = resolve_operand(context, operand)
+    match = re.match(r"\s*(\d{1,9})(\s|$)", context.tree.read(path)) if context.tree.is_file(path) else None
+    if match is None:
+        raise CommandUsageError(f"{name}: pidfile not valid\nTry `{name} --help' for more information.", 1)
+    return int(match[1])
+
+
 def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) -> list[Process]:
-    if not parsed.operands and not parsed.has("u", "P"):
+    if not parsed.operands and not parsed.has("u", "P", "F", "pidfile"):
         raise CommandUsageError(f"{name}: no matching criteria specified\nTry `{name} --help' for more information.", 2)
     try:
         pattern = re.compile(parsed.operands[0] if parsed.operands else "")
@@ -186,8 +194,12 @@ def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) ->
             f"{name}: pattern that searches for process name longer than {_COMM} characters will result in zero"
         )
         context.err(f" matches\nTry `{name} -f' option to match against the complete command line.\n")
+    pid_file = parsed.get("F") or parsed.get("pidfile")
+    pid = _read_pid_file(context, name, pid_file) if pid_file else None
     matches = []
     for process in _list_processes(context):
+        if pid is not None and process.pid != pid:
+            continue
         text = process.command if parsed.has("f", "full") else _comm(process)
         hit = pattern.fullmatch(text) if parsed.has("x", "exact") else pattern.search(text)
         if bool(hit) == parsed.has("v") or (parsed.get("u") and process.user not in parsed.get("u").split(",")):
@@ -202,8 +214,8 @@ def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) ->
 
 @command("pgrep")
 def pgrep(context: MachineContext, arguments: list[str]) -> int:
-    """pgrep [-flaxcvno] [-u USER] [-P PID] PATTERN"""
-    parsed = getopt("pgrep", arguments, "flaxcvnou:P:d:", ("full", "exact"), status=2)
+    """pgrep [-flaxcvno] [-u USER] [-P PID] [-F PIDFILE] PATTERN"""
+    parsed = getopt("pgrep", arguments, "flaxcvnou:P:d:F:", ("full", "exact", "pidfile="), status=2)
     matches = _find_matching(context, "pgrep", parsed)
     if "c" in parsed:
         context.out(f"{len(matches)}\n")
@@ -248,9 +260,9 @@ def parse_signal(text: str) -> int | None:
 
 @command("pkill")
 def pkill(context: MachineContext, arguments: list[str]) -> int:
-    """pkill [-SIGNAL] [-fxno] [-u USER] PATTERN"""
+    """pkill [-SIGNAL] [-fxno] [-u USER] [-F PIDFILE] PATTERN"""
     rest, signal = _extract_signal(arguments)
-    parsed = getopt("pkill", rest, "fxvnou:P:e", ("full", "exact"), status=2)
+    parsed = getopt("pkill", rest, "fxvnou:P:eF:", ("full", "exact", "pidfile="), status=2)
     if signal is None:
         raise CommandUsageError("pkill: unknown signal", 2)
     matches = _find_matching(context, "pkill", parsed)
