@@ -21,7 +21,7 @@ SCORES = "5 10 1000 10000"
 
 @register_agent("ocf:linbit:drbd")
 class Drbd(ResourceAgent):
-    """ocf:linbit:drbd: a replicated device whose promotion scores reflect which replicas are up to date."""
+    """ocf:linbit:drbd: a replicated block device. Promotion scores show which replicas are up to date."""
 
     fits_any_server = False
     has_metadata = False
