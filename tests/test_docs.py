@@ -141,9 +141,11 @@ def find_broken_links(site: Path) -> list[str]:
     broken = []
     for page, text in pages.items():
         for link in map(urlsplit, set(re.findall(r'<(?:a|img)\b[^>]* (?:href|src)="([^"]+)"', text))):
+            if link.scheme:
+                continue
             target = (page.parent / unquote(link.path)).resolve() if link.path else page
             is_lesson = (ROOT / "notebooks" / target.parent.name / f"{target.stem}.ipynb").exists()
-            if not (link.scheme or (unquote(link.fragment) in ids.get(target, {""}) if target.exists() else is_lesson)):
+            if not (unquote(link.fragment) in ids.get(target, {""}) if target.exists() else is_lesson):
                 broken.append(f"{page.name}: {link.geturl()}")
     return broken
 
