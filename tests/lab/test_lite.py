@@ -15,7 +15,7 @@ import pytest
 from filelock import FileLock
 
 from hasim.i18n import translate
-from hasim.lab.libraries import LIBRARIES
+from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
 from scripts import browser, jupyterlite
 from tests.lab.journey import BACK, RESTART
 from tests.lab.terminal_pane import check_command_and_edit
@@ -69,13 +69,21 @@ def site(folder: Path) -> Iterator[jupyterlite.ServedSite]:
 
 
 def test_every_lesson_runs_in_the_browsers_interpreter(folder: Path) -> None:
-    """Its cells are the same in each language."""
+    """The plotting libraries cannot be downloaded here, so a cell may lack one if it would wait for the download."""
     command = ["node", str(Path(__file__).with_name("lite_lessons.mjs")), str(folder), "ja"]
     done = subprocess.run(command, capture_output=True, text=True)
     assert 0 == done.returncode, done.stderr[-2000:]
     found = {each["name"]: each for each in map(json.loads, done.stdout.splitlines())}
     assert sorted(path.name for path in ROOT.glob("notebooks/ja/*.ipynb")) == sorted(found)
-    assert {} == {name: each["errors"] for name, each in found.items() if each["errors"]}
+    missing = {f"No module named '{name}'" for name in LIBRARIES}
+    unexpected = []
+    for name, result in found.items():
+        cells = json.loads((ROOT / "notebooks" / "ja" / name).read_text(encoding="utf-8"))["cells"]
+        waiting = {cell["id"] for cell in cells if LIBRARY_USE.search("".join(cell["source"]))}
+        unexpected += [
+            (name, cell, text) for cell, text in result["errors"] if cell not in waiting or text not in missing
+        ]
+    assert unexpected == []
     assert min(each["cells"] for each in found.values()) > 0
 
 
