@@ -69,8 +69,8 @@ def test_output(line: str, stdout: str) -> None:
         ("ssh-copy-id node2", 1, "No identities"),
         ("sudo -u nobody2 true", 1, "unknown user"),
         ("sysctl -w nett.ipv4.ip_forward=1", 255, "cannot stat"),
-        ("ping -c1 8.8.8.8", 0, "Internet"),
-        ("wget http://example.com/f", 3, "Internet"),
+        ("ping -c1 8.8.8.8", 0, "internet"),
+        ("wget http://example.com/f", 3, "internet access"),
         ("ping -c1 node2.example.com", 2, "not known"),
     ],
 )

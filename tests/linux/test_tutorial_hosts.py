@@ -61,7 +61,7 @@ def test_command(os: str, line: str, status: int, text: str) -> None:
 @pytest.mark.parametrize("host", ["8.8.8.8", "www.example.org"])
 def test_the_internet_answers_while_the_gateway_is_reachable(host: str) -> None:
     session = build("el9", "two-servers").fork()
-    assert "Internet is not simulated" in run(session, f"ping -c1 {host}")
+    assert "internet is not simulated" in run(session, f"ping -c1 {host}")
     run(session, f"pcs property set stonith-enabled=false; {CREATE} ocf:pacemaker:ping host_list={host} clone")
     assert 'value="1"' in run(session, "sleep 30; attrd_updater -Q -n pingd")
     session.fault("unplug", node="node1")
@@ -82,7 +82,7 @@ def test_the_internet_answers_while_the_gateway_is_reachable(host: str) -> None:
 def test_a_resource_names_what_the_session_lacks(agent: str, hint: str) -> None:
     text = run(build("el9", "two-servers").fork(), f"{CREATE} {agent}")
     assert hint in text
-    assert ("hasim simulates" in text) == bool(hint)
+    assert ("hasim: warning" in text) == bool(hint)
 
 
 @pytest.mark.parametrize("interface", [["eth0", "eth1"], "eth0,eth1"])

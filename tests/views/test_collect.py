@@ -96,7 +96,7 @@ def test_client_result(start: Session) -> None:
     client = build_cluster_view(session).client
     assert client is not None
     assert (client.result, client.served) == ("connection refused", False)
-    assert "203: connection refused (from node1)" in describe_placement(build_cluster_view(session), "en")
+    assert '203 is "connection refused" (from node1)' in describe_placement(build_cluster_view(session), "en")
     assert build_cluster_view(Session("two-servers")).client is None
 
 

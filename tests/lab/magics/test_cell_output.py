@@ -70,4 +70,4 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
 def test_an_exported_notebook_has_them_all(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
     assert page.count('class="hasim-result"') == len(LEAVING)
-    assert len(re.findall(r'<img alt="[^"]*httpd', page)) == len(LEAVING) - 1  # All but the cell's own plot.
+    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(LEAVING) - 1  # All but the cell's own plot.

@@ -298,7 +298,7 @@ def ping(context: MachineContext, arguments: list[str]) -> int:
     address = resolve(context.stage, context.node, host)
     if is_internet_host(context.stage, context.node, host):
         gateway = context.stage.network.gateway
-        context.err(f"hasim: the Internet is not simulated; the gateway {gateway} answers in place of {host}\n")
+        context.err(f"hasim: the internet is not simulated; the gateway {gateway} answers in place of {host}\n")
         address = address or gateway
     else:
         reject_internet_host(context.stage, context.node, host)
