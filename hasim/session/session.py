@@ -1150,7 +1150,7 @@ class Session(VerbMixin):
                 except SessionError as error:
                     raise ReplayError(f"line {number}: {error}", session) from None
                 except BudgetExceeded:
-                    reason = "up to here it is more work than a session may be"
+                    reason = "the session is too large to simulate beyond this line"
                     raise ReplayError(f"line {number}: {reason}", session) from None
                 if progress is not None:
                     progress(count, len(rows))

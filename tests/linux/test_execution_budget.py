@@ -102,5 +102,5 @@ def test_time_passes_only_as_far_as_the_events_allow() -> None:
 def test_a_strangers_session_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("hasim.session.session._REPLAY_BUDGET_INPUTS", 3)
     lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "awk \'BEGIN{for(;;);}\'"}'] * 9]
-    with pytest.raises(SessionError, match=r"line 4: up to here it is more work than a session may be"):
+    with pytest.raises(SessionError, match=r"line 4: the session is too large to simulate beyond this line"):
         Session.from_link(encode_link("\n".join(lines) + "\n"))

@@ -53,7 +53,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
         "shape": learners["shape"].remarks,
     }
     assert learners["shape"].remarks
-    assert "too large to simulate in a session" in learners["greedy"].remarks[0]
+    assert "too large to simulate" in learners["greedy"].remarks[0]
 
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
