@@ -111,7 +111,7 @@ def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path
         )
 
         page.wait_for_function(browser.READY)
-        source = "Session.failcounts; loaded = __import__(libraries.LIBRARIES[-1])"
+        source = "session.failcounts; loaded = __import__(libraries.LIBRARIES[-1])"
         page.evaluate(f"source => void ({jupyterlite.RUN_CELL})(source)", source)
         page.wait_for_function(f"() => !({browser.READY})()")
         site.stubs_released.set()
@@ -139,7 +139,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     clicked(page)
     photograph(page)
     failure = translate("libraries.download_failed", "en", names=", ".join(LIBRARIES))
-    assert jupyterlite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
+    assert jupyterlite.run_cell(page, f"session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
     remote = set(jupyterlite.read_remote_packages(folder).values())
     assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote
