@@ -1,11 +1,11 @@
-name: An idea
-description: A lesson, an exercise, a command or an agent that you miss.
+name: Feature request
+description: Suggest a lesson, an exercise, a command, or a resource agent.
 labels: [idea]
 body:
   - type: textarea
     id: purpose
     attributes:
-      label: What would you or your class do with it?
-      description: What hasim should do is easier to find out once this is clear.
+      label: How would you or your class use it?
+      description: A concrete use case helps us design the feature.
     validations:
       required: true

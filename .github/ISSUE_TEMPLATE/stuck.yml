@@ -1,12 +1,12 @@
-name: I am stuck, or something does not start
-description: The installation, the page in the browser, a hub, a lesson that one cannot finish.
+name: Installation or startup problem
+description: Report a problem with the installation, the website, JupyterHub, or a lesson that you cannot finish.
 labels: [start]
 body:
   - type: textarea
     id: happened
     attributes:
       label: What did you want to do, and what happened instead?
-      description: The last lines of the message help most.
+      description: Include the last lines of any error message.
     validations:
       required: true
   - type: dropdown
@@ -14,14 +14,14 @@ body:
     attributes:
       label: How did you open hasim?
       options:
-        - on the site, in the browser
-        - in Binder
-        - on a hub
-        - with hasim lab, on my own machine
-        - in a container
+        - On the website
+        - On Binder
+        - On JupyterHub
+        - With hasim lab on my computer
+        - In a container
     validations:
       required: true
   - type: input
     id: system
     attributes:
-      label: Browser, operating system, version of Python
+      label: Browser, operating system, and Python version

@@ -1,5 +1,5 @@
-# A tag such as v0.1.0 becomes a release: the wheel, the site as a zip for any web server, and the container image.
-# The owner sets nothing. Where the package index trusts this workflow (docs/how-to/extend.md), the wheel goes there too.
+# Publishes the wheel, a zip archive of the site, and the container image when a tag such as v0.1.0 is pushed.
+# No setup is required. If this workflow is a trusted publisher (docs/how-to/extend.md), it also uploads the wheel to PyPI.
 name: release
 on:
   push:
@@ -22,12 +22,12 @@ jobs:
           node-version: "22"
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
       - run: python -m pip install -c tests/constraints.txt -e ".[docs]" build
-      - name: The tag is the version
+      - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(python -c 'import hasim; print(hasim.__version__)')"
       - run: python -m build --wheel
       - run: python docs/build.py --live site
       - run: (cd site && zip -qr ../hasim-site.zip .)
-      - name: What the release says is its part of the changelog
+      - name: Extract the release notes from the changelog
         run: awk -v version="${GITHUB_REF_NAME#v}" '/^## /{on = $2 == version; next} on' CHANGELOG.md > notes.md
       - run: gh release create "$GITHUB_REF_NAME" --notes-file notes.md dist/*.whl hasim-site.zip
         env:
@@ -37,7 +37,7 @@ jobs:
           name: wheel
           path: dist/*.whl
 
-  # Fails, without harm to the release, where no trusted publisher was set up.
+  # This job fails if no trusted publisher is configured, which does not affect the release.
   index:
     needs: build
     runs-on: ubuntu-latest
@@ -62,7 +62,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: python3 docs/publisher.py "$GITHUB_REPOSITORY"
-      - name: Build and push the image under its version and as the latest one
+      - name: Build and push the image with the version and latest tags
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}"
           echo "$TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin

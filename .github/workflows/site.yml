@@ -1,5 +1,5 @@
-# The docs, and the lessons to play in the browser, as one site on GitHub Pages.
-# The owner sets one thing: Settings > Pages > Source: "GitHub Actions". All links follow from where this runs.
+# Publishes the documentation and the JupyterLite lessons as one site on GitHub Pages.
+# To enable it, set Settings > Pages > Source to "GitHub Actions". Links are derived from the repository name.
 name: site
 on:
   push:

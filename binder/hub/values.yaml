@@ -1,22 +1,22 @@
 # Zero to JupyterHub: helm upgrade --install hub jupyterhub/jupyterhub --values values.yaml
-# Where the figures come from: docs/how-to/deploy.md
+# docs/how-to/deploy.md explains these values.
 
 singleuser:
   image:
-    name: registry.example/hasim # yours: built from this project by repo2docker or from its container file
+    name: registry.example/hasim # replace with your image, built with repo2docker or from binder/Containerfile
     tag: "0.1.0"
   defaultUrl: /lab/tree/hasim-lessons/en/01-failover.ipynb
   startTimeout: 300
   memory:
     guarantee: 384M # one open lesson
-    limit: 1G # five
+    limit: 1G # five open lessons
   cpu:
-    guarantee: 0.1 # ten learners a core
-    limit: 1 # a kernel has no use for more
+    guarantee: 0.1 # ten learners per core
+    limit: 1 # a kernel uses at most one core
   storage:
     capacity: 1Gi
   extraFiles:
-    hasim: # binder/hub/jupyter_server_config.py, word by word
+    hasim: # an exact copy of binder/hub/jupyter_server_config.py
       mountPath: /usr/local/etc/jupyter/jupyter_server_config.py
       stringData: |
         """What each learner's Jupyter server does with hasim: the same file on every hub.
@@ -39,9 +39,9 @@ singleuser:
 cull:
   enabled: true
   every: 300
-  timeout: 3600 # nothing is lost: every input is in a file in the learner's home
+  timeout: 3600 # sessions are saved automatically in the learner's home directory
 
-# Nobody waits for the image, and with an autoscaler there is always room for the next ten.
+# Pull the image in advance and, with an autoscaler, reserve capacity for ten more learners.
 prePuller:
   hook:
     enabled: true

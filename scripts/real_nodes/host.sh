@@ -1,6 +1,6 @@
 #!/bin/bash
-# First process of a host: its own file system over that of the machine, then the reaping of what others leave.
-# Arguments: the host's name, a folder on a file system that may lie on top of others (tmpfs).
+# The init process of a test host. It mounts an overlay of the root file system and then reaps orphaned processes.
+# Arguments: the host name, and a directory on a file system that can be an overlay's upper layer, such as tmpfs.
 set -e
 name=$1 folder=$2
 root=$folder/root
@@ -15,9 +15,9 @@ mount --rbind /dev "$root/dev"
 mount -t tmpfs shm "$root/dev/shm"
 mount -t proc proc "$root/proc"
 mount -t sysfs -o ro sysfs "$root/sys"
-# A node that gives up resets its machine through this file, which is that of the real machine.
+# A node that fences itself writes to this file, which would reboot the real machine.
 [ ! -e "$root/proc/sysrq-trigger" ] || mount --bind /dev/null "$root/proc/sysrq-trigger"
-# Pacemaker does one thing at a time on a machine under load. This one's load comes from others, so hosts do not see it.
+# Pacemaker throttles actions under high load. Report a low load, because the real value includes unrelated processes.
 echo '0.10 0.10 0.10 1/100 100' >"$folder/loadavg"
 mount --bind "$folder/loadavg" "$root/proc/loadavg"
 hostname "$name"

@@ -1,5 +1,5 @@
 #!/bin/bash
-# systemctl on a host without systemd: corosync and pacemaker, as their units have it.
+# A replacement for systemctl on test hosts without systemd. It emulates the Corosync and Pacemaker units.
 verb=$1
 shift
 units=" ${*//.service/} "
@@ -35,7 +35,7 @@ stop() {
 }
 
 stop_units() {
-    stop pacemakerd # it is stopped with corosync too, which it requires
+    stop pacemakerd # Pacemaker requires Corosync, so stopping either unit stops it
     [[ $units != *" corosync "* ]] || stop corosync
 }
 
