@@ -49,7 +49,7 @@ def compile_scheduler(work: Path, output: Path) -> None:
     from mypyc.build import mypycify
     from setuptools import Distribution
 
-    modules = [*Path("hasim/cib").glob("*.py"), *Path("hasim/pacemaker/scheduler").rglob("*.py")]
+    modules = [*Path("hasim/cib").glob("*.py"), *Path("hasim/core/scheduler").rglob("*.py")]
     options = ["--config-file=", "--follow-imports=skip", "--ignore-missing-imports", f"--cache-dir={work}/cache"]
     level = os.environ.get("MYPYC_OPT_LEVEL", "1")
     extensions = mypycify(

@@ -19,10 +19,10 @@ from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib, Unsupported
-from hasim.pacemaker.http_client import stop_client
-from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.service_availability import find_services
-from hasim.pacemaker.world import World
+from hasim.cluster.status.http_client import stop_client
+from hasim.cluster.status.service_availability import find_services
+from hasim.cluster.world import World
+from hasim.core.scheduler import schedule
 from hasim.session import Session
 
 NOW = 1_700_000_000

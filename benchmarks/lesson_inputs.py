@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from hasim.course.lessons import get_lesson
-from hasim.session.terminal.shell_input import split_commands
+from hasim.replay.terminal.shell_input import split_commands
 
 
 def convert_lesson(notebook: Path) -> str:

@@ -8,7 +8,7 @@ from matplotlib.patches import FancyBboxPatch
 from matplotlib.ticker import MaxNLocator
 
 from hasim.cib import INFINITY
-from hasim.pacemaker.cluster_status import read_thresholds
+from hasim.cluster.status.cluster_status import read_thresholds
 
 GOOD, BAD, GREY = "#008060", "#d55e00", "#80868b"
 

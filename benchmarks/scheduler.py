@@ -19,7 +19,7 @@ from generated_clusters import cluster
 from real_scheduler import real_milliseconds
 
 from hasim.cib import Cib, Unsupported
-from hasim.pacemaker.scheduler import schedule
+from hasim.core.scheduler import schedule
 from hasim.session import Session
 
 

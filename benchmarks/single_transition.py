@@ -21,7 +21,7 @@ from pathlib import Path
 
 from hasim.cib import Cib
 from hasim.cli import main as hasim
-from hasim.pacemaker.scheduler import schedule
+from hasim.core.scheduler import schedule
 from hasim.session import Session
 
 

@@ -10,10 +10,10 @@ import time
 import tracemalloc
 from collections.abc import Callable
 
+from hasim.cluster import Simulation, World, find_running, settle
+from hasim.cluster.live_cluster import LiveCluster
 from hasim.linux.process import kill
-from hasim.pacemaker import MutableCluster, World, find_running, settle
-from hasim.pacemaker.live_cluster import LiveCluster
-from hasim.session.scenarios import build_initial_world
+from hasim.replay.scenarios import build_initial_world
 
 DAY = 24 * 3600 * 1000
 MANY = "property stonith-enabled=false\n" + "".join(
@@ -31,38 +31,38 @@ def timed(work: Callable[[], World]) -> tuple[World, float]:
 
 def idle(world: World) -> World:
     """Simulate a day in which nothing happens."""
-    stage = MutableCluster(world)
-    stage.wait(DAY)
-    return stage.freeze()
+    sim = Simulation(world)
+    sim.wait(DAY)
+    return sim.freeze()
 
 
 def killed_httpd(world: World) -> World:
     """Kill the main process of the web server on the node where it runs, and let the cluster recover."""
-    stage = MutableCluster(world)
+    sim = Simulation(world)
     for node in find_running(world)["httpd"]:
-        kill(stage, node, int(stage.machines[node].files.read(PID_FILE)), 9)
-    settle(stage)
-    return stage.freeze()
+        kill(sim, node, int(sim.machines[node].files.read(PID_FILE)), 9)
+    settle(sim)
+    return sim.freeze()
 
 
 def cleaned(world: World) -> World:
     """Clean up the failures of the web server."""
-    stage = MutableCluster(world)
-    access = LiveCluster(stage, "node1")
+    sim = Simulation(world)
+    access = LiveCluster(sim, "node1")
     access.clear_failures("httpd", None)
-    for node in stage.nodes:
+    for node in sim.nodes:
         access.delete_history("httpd", node)
-    settle(stage)
-    return stage.freeze()
+    settle(sim)
+    return sim.freeze()
 
 
 def crashed_dummy(world: World) -> World:
     """Remove the state file of one of the hundred resources, so that it fails, and let the cluster recover."""
-    stage = MutableCluster(world)
+    sim = Simulation(world)
     node = find_running(world)["d5"][0]
-    stage.machines[node] = stage.machines[node].without_file("/run/Dummy-d5.state")
-    settle(stage)
-    return stage.freeze()
+    sim.machines[node] = sim.machines[node].without_file("/run/Dummy-d5.state")
+    settle(sim)
+    return sim.freeze()
 
 
 def kills(world: World, change: Callable[[World], World]) -> str:

@@ -10,7 +10,7 @@ import logging
 from typing import TYPE_CHECKING, Any
 
 from hasim import host_files
-from hasim.session import storage
+from hasim.replay import storage
 
 if TYPE_CHECKING:
     from hasim.session import Session

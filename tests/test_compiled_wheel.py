@@ -15,7 +15,7 @@ DECIDE = """
 import sys
 from pathlib import Path
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler import decide, schedule
+from hasim.core.scheduler import decide, schedule
 print(Path(decide.__file__).suffix)
 for path in sorted(Path(sys.argv[1]).glob("*.xml")):
     decision = schedule(Cib.parse(path.read_bytes()), 1_700_000_000, explain=True)

@@ -220,6 +220,6 @@ def test_the_scheduler_is_told_module_by_module() -> None:
     rows = re.findall(
         r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "explanation/scheduler.md").read_text(encoding="utf-8"), re.M
     )
-    scheduler = ROOT / "hasim" / "pacemaker" / "scheduler"
+    scheduler = ROOT / "hasim" / "core" / "scheduler"
     modules = [path.relative_to(scheduler).as_posix() for path in scheduler.rglob("*.py") if path.name != "__init__.py"]
-    assert sorted(name for name, _ in rows) == sorted(modules)
+    assert sorted(name for name, _ in rows if not name.startswith("../")) == sorted(modules)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.session.verbs import read_resources
+from hasim.replay.verbs import read_resources
 from tests.support.guides import GUIDES, GuideError, parse_guide, play_guide, read_guide
 
 PATHS = sorted(GUIDES.glob("*.txt"))

@@ -14,14 +14,14 @@ def loaded_by(statement: str) -> set[str]:
     return set(done.stdout.split())
 
 
-@pytest.mark.parametrize("statement", ["import hasim", "import hasim.cli", "import hasim.session.session"])
+@pytest.mark.parametrize("statement", ["import hasim", "import hasim.cli", "import hasim.session"])
 def test_the_core_loads_nothing_heavy(statement: str) -> None:
     assert loaded_by(statement) & set(HEAVY) == set()
 
 
 def test_a_link_or_the_autosave_needs_no_simulated_world() -> None:
     assert not [
-        name for name in loaded_by("import hasim, hasim.session.autosave_journal") if name.startswith("hasim.linux")
+        name for name in loaded_by("import hasim, hasim.replay.autosave_journal") if name.startswith("hasim.linux")
     ]
 
 

@@ -2,7 +2,7 @@
 
 from hasim import Session
 from hasim.cib import Dialect
-from hasim.session.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
+from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 
 ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import hasim.linux.programs
 import hasim.tools.pcs
+from hasim.tools.common.options import Option, OptionArity
+from hasim.tools.common.tool_spec_registry import list_tools
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
-from hasim.tools.options import Option, OptionArity
 from hasim.tools.pcs.command_registry import NOUNS, list_commands
-from hasim.tools.tool_spec_registry import list_tools
 
 __all__ = ["PCS_IDLE", "OptionSummary", "find_unread_pcs_options", "list_option_summaries", "render_ignored_options"]
 

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterator
 
 from hasim.cib import Dialect
-from hasim.pacemaker.corosync.conf_keys import KEYS, ConfKey, KeySupport
-from hasim.pacemaker.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
+from hasim.cluster.corosync.conf_keys import KEYS, ConfKey, KeySupport
+from hasim.cluster.support.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
 
 STATUSES = {
     SettingSupport.RECORDED: (

@@ -10,8 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from hasim.linux.world import EventRecord
-from hasim.pacemaker.records import (
+from hasim.cluster.status.records import (
     AttributeRecord,
     DcElectionRecord,
     FailCountRecord,
@@ -22,6 +21,7 @@ from hasim.pacemaker.records import (
     OperationStartRecord,
     PanicRecord,
 )
+from hasim.linux.world import EventRecord
 from hasim.session import Session
 
 Data = dict[str, Any]

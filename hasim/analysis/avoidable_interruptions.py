@@ -19,13 +19,13 @@ from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import is_true
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.status.service_availability import ADDRESSES, Service, ServiceMonitor
+from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
-from hasim.linux.shell_quoting import quote_command
-from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.service_availability import ADDRESSES, Service, ServiceMonitor
-from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import SessionInput
-from hasim.session.sandbox import Sandbox
+from hasim.linux.shell.quoting import quote_command
+from hasim.replay.inputs import SessionInput
+from hasim.replay.sandbox import Sandbox
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """Outweighs typical location preferences."""
@@ -172,8 +172,8 @@ def _find_interrupted_nodes(
     monitor = ServiceMonitor(services)
     bystanders = set(monitor.assess(start.machines, start.network)[index].by) - {event.node for event in events}
 
-    def observe(stage: MutableCluster) -> bool:
-        lost.update(bystanders.difference(monitor.assess(stage.machines, stage.network)[index].by))
+    def observe(sim: Simulation) -> bool:
+        lost.update(bystanders.difference(monitor.assess(sim.machines, sim.network)[index].by))
         return False
 
     world = start

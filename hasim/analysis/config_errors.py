@@ -10,21 +10,21 @@ from typing import Final
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE
+from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
+from hasim.cluster.fencing.devices import FenceDevice, read_devices
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.sbd.state import read_sysconfig
+from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
+from hasim.cluster.world import World
+from hasim.core.resource import Clone, Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve
+from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.i18n import translate
-from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE, SINGLE
-from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
-from hasim.pacemaker.fencing.devices import FenceDevice, read_devices
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.sbd.state import read_sysconfig
-from hasim.pacemaker.sbd.watchdog_checks import read_configured_timeout
-from hasim.pacemaker.scheduler.constraint_targets import resolve
-from hasim.pacemaker.scheduler.resource import Clone, Primitive
-from hasim.pacemaker.scheduler.resource_attributes import parameters
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.pacemaker.world import World
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The types that the Filesystem agent of resource-agents 4.12 mounts in a clone."""

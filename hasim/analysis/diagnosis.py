@@ -14,25 +14,25 @@ from hasim.analysis.faults import has_fencing
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
+from hasim.cluster.agents.storage_prerequisites import read_prerequisites
+from hasim.cluster.corosync.conf import PATH
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.sbd.state import PATH as SBD_PATH
+from hasim.cluster.status.cluster_status import get_current_cib, get_node_cib, read_statuses
+from hasim.cluster.status.records import FenceSuccessRecord
+from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
+from hasim.cluster.world import World
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_subject
 from hasim.explain.resource import explain_resource
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.importers.missing_constraints import iter_unconstrained
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.agents.storage_prerequisites import read_prerequisites
-from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, read_statuses
-from hasim.pacemaker.corosync.conf import PATH
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.records import FenceSuccessRecord
-from hasim.pacemaker.sbd.state import PATH as SBD_PATH
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.service_availability import Service, ServiceMonitor, find_services
-from hasim.pacemaker.world import World
-from hasim.session.sandbox import Sandbox
-from hasim.session.scenarios.site_network import QNETD_ADDRESS
+from hasim.replay.sandbox import Sandbox
+from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"

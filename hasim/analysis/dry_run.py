@@ -7,14 +7,14 @@ import re
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, CibError, parse_xml
+from hasim.cluster import World
+from hasim.cluster.status.cluster_status import read_status
+from hasim.core.scheduler import schedule
+from hasim.core.scheduler.summary import ResourceRow
 from hasim.explain.reason_text import describe_reason
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import read_status
-from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.summary import ResourceRow
+from hasim.replay.sandbox import Sandbox
 from hasim.session import CommandResult, Session
-from hasim.session.sandbox import Sandbox
 
 CRM_PATH, XML_PATH, CIB_COPY_PATH = "/root/cluster.crm", "/root/configuration.xml", "/root/cluster.xml"
 """Files on the node: the edited text as crm statements or as XML, and the copy of the CIB on which it is tried."""

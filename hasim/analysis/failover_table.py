@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance, find_sites
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.service_availability import WATCHERS
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecast
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.service_availability import WATCHERS
-from hasim.session.scenarios.header_validation import list_remote_nodes
+from hasim.replay.scenarios.header_validation import list_remote_nodes
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,22 +10,22 @@ from typing import Final
 
 from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.state_key import compute_state_key
-from hasim.linux.fast_replace import replace
-from hasim.pacemaker import events
-from hasim.pacemaker.cluster_status import get_current_cib, read_status, unpack_cached
-from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.records import (
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.pacemakerd import daemon_name
+from hasim.cluster.settle import is_busy
+from hasim.cluster.status.cluster_status import get_current_cib, read_status, unpack_cached
+from hasim.cluster.status.records import (
     FenceFailureRecord,
     FenceRequestRecord,
     FenceSuccessRecord,
     MembershipRecord,
     TransitionRecord,
 )
-from hasim.pacemaker.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
-from hasim.pacemaker.settle import is_busy
-from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import SessionInput
-from hasim.session.sandbox import Sandbox
+from hasim.cluster.status.service_availability import Service, ServiceMonitor, ServicePartKind, ServiceState
+from hasim.cluster.world import Simulation, World
+from hasim.replay.inputs import SessionInput
+from hasim.replay.sandbox import Sandbox
+from hasim.util.fast_replace import replace
 
 WARMUP_TRANSITIONS: Final = 5
 """Number of initial transitions that count as normal recovery."""
@@ -41,23 +41,23 @@ class LivelockDetector:
         self._transition_count = 0
         self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}
 
-    def detect(self, stage: MutableCluster) -> bool:
+    def detect(self, sim: Simulation) -> bool:
         """Return whether the cluster has returned to an earlier state."""
-        new = stage.records[self._record_count :]
-        self._record_count = len(stage.records)
+        new = sim.records[self._record_count :]
+        self._record_count = len(sim.records)
         transitions = sum(isinstance(record, TransitionRecord) for record in new)
         self._transition_count += transitions
         if transitions and self._transition_count > WARMUP_TRANSITIONS:
-            awaited, key = stage.get_pending_ids(), (compute_state_key(stage), tuple(_iter_retry_counters(stage)))
-            time, awaited_before = self._visited.setdefault(key, (stage.time, awaited))
-            if time < stage.time and not awaited_before & awaited:
+            awaited, key = sim.get_pending_ids(), (compute_state_key(sim), tuple(_iter_retry_counters(sim)))
+            time, awaited_before = self._visited.setdefault(key, (sim.time, awaited))
+            if time < sim.time and not awaited_before & awaited:
                 self.start_ms = time
         return self.start_ms is not None
 
 
-def _iter_retry_counters(stage: MutableCluster) -> Iterator[Hashable]:
+def _iter_retry_counters(sim: Simulation) -> Iterator[Hashable]:
     """Yield the counters of failed fencing attempts and daemon respawns."""
-    for stack in stage.stacks.values():
+    for stack in sim.stacks.values():
         if stack.controller is not None:
             yield frozenset(stack.controller.fence_failures.items())
         if stack.launcher is not None:
@@ -163,18 +163,18 @@ class DowntimeMeter:
         self.concurrent_writes: dict[int, ServiceState] = {}
         """By service index, the first state with two writers; even a brief one corrupts data."""
 
-    def observe(self, stage: MutableCluster) -> bool:
+    def observe(self, sim: Simulation) -> bool:
         """Account for the time since the last call; always returns False, so the simulation continues."""
-        elapsed = stage.time - self._since
+        elapsed = sim.time - self._since
         if elapsed:
             for index, served in enumerate(self.current):
                 if not served.is_available:
                     self.downtime_ms[index] += elapsed
-                    self.last_down_ms[index] = stage.time
+                    self.last_down_ms[index] = sim.time
                 if served.twice is ServicePartKind.DATA:
                     self.concurrent_writes.setdefault(index, served)
-            self._since = stage.time
-        self.current = self._watcher.assess(stage.machines, stage.network)
+            self._since = sim.time
+        self.current = self._watcher.assess(sim.machines, sim.network)
         return False
 
 
@@ -264,7 +264,7 @@ def _settle(sandbox: Sandbox, meter: DowntimeMeter) -> int | None:
             break
     since = livelock.start_ms
     if since is None:
-        if not is_busy(MutableCluster(sandbox.world)):  # The time limit expired before a slow monitor was due.
+        if not is_busy(Simulation(sandbox.world)):  # The time limit expired before a slow monitor was due.
             return None
         since = sandbox.world.time - IDLE_THRESHOLD_MS
     return since if _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
@@ -310,8 +310,8 @@ def _await_self_recovery(
     return best
 
 
-def _observe(meter: DowntimeMeter, livelock: LivelockDetector, stage: MutableCluster) -> bool:
-    return meter.observe(stage) or livelock.detect(stage)
+def _observe(meter: DowntimeMeter, livelock: LivelockDetector, sim: Simulation) -> bool:
+    return meter.observe(sim) or livelock.detect(sim)
 
 
 def _has_activity(world: World, kinds: tuple[type, ...], since: int) -> bool:

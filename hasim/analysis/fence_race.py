@@ -10,12 +10,12 @@ from itertools import combinations
 from typing import Final
 
 from hasim.analysis.faults import has_fencing
+from hasim.cluster.fencing.catalog import FenceDependency, FenceEffect, classify_agent
+from hasim.cluster.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
+from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
+from hasim.cluster.world import Simulation, World
+from hasim.core.scheduler.actions.fencing import compute_node_priority, priority_fencing_delay
 from hasim.i18n import translate
-from hasim.pacemaker.cluster_status import get_current_cib, unpack_cached
-from hasim.pacemaker.fencing.catalog import FenceDependency, FenceEffect, classify_agent
-from hasim.pacemaker.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
-from hasim.pacemaker.scheduler.actions.fencing import compute_node_priority, priority_fencing_delay
-from hasim.pacemaker.world import MutableCluster, World
 
 REQUEST_SPREAD_MS: Final = 1000
 """The largest time between the two fencing requests that was measured on real nodes."""
@@ -37,9 +37,9 @@ def find_fence_race(world: World) -> tuple[str, str] | None:
     priorities = {node.name: compute_node_priority(node) for node in cluster.nodes if node.name in confs}
     highest = max(priorities.values(), default=0)
     extra = {name: 1000 * priority_fencing_delay(cluster) for name, value in priorities.items() if value == highest}
-    stage = MutableCluster(world)
+    sim = Simulation(world)
     for first, second in combinations(confs, 2):
-        one, other = _compute_delay(stage, second, first), _compute_delay(stage, first, second)
+        one, other = _compute_delay(sim, second, first), _compute_delay(sim, first, second)
         if one is None or other is None:
             continue
         if abs(one + extra.get(first, 0) - other - extra.get(second, 0)) <= REQUEST_SPREAD_MS:
@@ -53,20 +53,20 @@ def describe_fence_race(world: World, lang: str) -> list[str]:
     return [] if race is None else [translate("check.gap.race", lang, first=race[0], second=race[1])]
 
 
-def _compute_delay(stage: MutableCluster, node: str, target: str) -> int | None:
+def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
     """Return the static delay (ms) with which a node fences a target; None if it is random or cannot cause a race."""
-    devices = _select_devices(stage, node, target)
+    devices = _select_devices(sim, node, target)
     ranges = [device.get_delay_range(target) for device in devices]
     if not devices or any(most - base > REQUEST_SPREAD_MS for base, most in ranges):
         return None
-    agent_delays = (build_call(stage, node, device).get_milliseconds("delay") for device in devices)
+    agent_delays = (build_call(sim, node, device).get_milliseconds("delay") for device in devices)
     return sum(base for base, _ in ranges) + sum(agent_delays)
 
 
-def _select_devices(stage: MutableCluster, node: str, target: str) -> Sequence[FenceDevice]:
+def _select_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
     """Return the first usable topology level, or single device, that can act while the target does the same."""
-    capable = {device.id: device for device in list_capable_devices(stage, node, target)}
-    levels = list(read_topology(stage, node, target).values()) or [(name,) for name in capable]
+    capable = {device.id: device for device in list_capable_devices(sim, node, target)}
+    levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
     usable = ([capable[name] for name in level] for level in levels if capable.keys() >= set(level))
     return next((devices for devices in usable if any(map(_can_race, devices))), [])
 

@@ -20,15 +20,15 @@ from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import CheckResult, apply_baseline
 from hasim.cib import Cib
+from hasim.cluster.settle import is_busy
+from hasim.cluster.status.cluster_status import get_current_cib, read_unsimulated_settings
+from hasim.cluster.status.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
+from hasim.cluster.support.settings import SettingSupport
+from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
-from hasim.pacemaker.cluster_status import get_current_cib, read_unsimulated_settings
-from hasim.pacemaker.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
-from hasim.pacemaker.settings import SettingSupport
-from hasim.pacemaker.settle import is_busy
-from hasim.pacemaker.world import MutableCluster, World
+from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
 from hasim.session import Session
-from hasim.session.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
 
 WARMUP_SECONDS: Final = 60
 """Time for a freshly imported cluster to set its node attributes."""
@@ -126,7 +126,7 @@ class OutageSearch:
         self._faults = (*iter_major_faults(session.world), *iter_minor_faults(session.world))
         self._failed_faults = set(_iter_impossible_failures(session.world, self.services, self._faults))
         self.fault_count = len(self._faults) + len(self._failed_faults)
-        self._is_busy = is_busy(MutableCluster(session.world))
+        self._is_busy = is_busy(Simulation(session.world))
         self._single_faults: dict[Disturbance, InjectionSummary] = {}
 
     @property

@@ -17,10 +17,10 @@ from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.value_parsing import is_true
+from hasim.cluster.daemons.daemon_state import NodeDaemonStates
+from hasim.cluster.world import Simulation, World
 from hasim.linux.machine import Machine
 from hasim.linux.process import ProcessTable
-from hasim.pacemaker.daemon_state import NodeDaemonStates
-from hasim.pacemaker.world import MutableCluster, World
 
 _BOOLEAN_OPTIONS: Final = frozenset({"standby", "maintenance", "maintenance-mode"})
 """Attributes and properties for which false is equivalent to absent."""
@@ -29,7 +29,7 @@ _OPERATION: Final = ("operation", "interval", "rc-code", "op-status")
 _STATE: Final = ("uname", "in_ccm", "crmd", "join", "expected")
 
 
-def compute_state_key(world: World | MutableCluster) -> str:
+def compute_state_key(world: World | Simulation) -> str:
     """Return a key that is equal for equivalent worlds, also across processes."""
     machines = sorted(world.machines)
     nodes = tuple(
@@ -52,7 +52,7 @@ def _serialize(value: Hashable) -> str:
     return repr(value)
 
 
-def normalize_network(world: World | MutableCluster) -> tuple[Hashable, ...]:
+def normalize_network(world: World | Simulation) -> tuple[Hashable, ...]:
     """Summarize network faults, guest placement and disk access."""
     network, storage = world.network, world.storage
     owners = frozenset((key, group.system_id) for key, group in storage.groups.items())

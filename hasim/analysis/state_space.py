@@ -18,11 +18,11 @@ import hasim
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
-from hasim.pacemaker.http_client import stop_client
-from hasim.pacemaker.service_availability import Service, find_services
-from hasim.pacemaker.world import World
+from hasim.cluster.status.http_client import stop_client
+from hasim.cluster.status.service_availability import Service, find_services
+from hasim.cluster.world import World
+from hasim.replay.inputs import SessionInput
 from hasim.session import Session
-from hasim.session.inputs import SessionInput
 
 EventPath = tuple[Disturbance, ...]
 

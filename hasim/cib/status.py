@@ -55,6 +55,14 @@ class HistoryEntry:
             other={name: value for name, value in attributes.items() if name not in _NAMED},
         )
 
+    @property
+    def expected_rc(self) -> int:
+        """The exit status that the scheduler expected, or -1 if the entry does not record it."""
+        try:
+            return int(self.transition_key.split(":")[2])
+        except (IndexError, ValueError):
+            return -1
+
 
 _NAMED = frozenset(
     {"id", "operation_key", "operation", "interval", "call-id", "rc-code", "op-status", "on_node", "exit-reason"}

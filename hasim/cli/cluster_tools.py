@@ -21,7 +21,7 @@ def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     from hasim.linux.programs import registry
     from hasim.linux.programs.context import ProgramContext
     from hasim.tools import PROGRAMS
-    from hasim.tools.cib_file import CibFile, NoClusterConnection
+    from hasim.tools.common.cib_file import CibFile, NoClusterConnection
 
     program = registry.lookup(name) if name in PROGRAMS else None  # Never rm or sed on real files.
     if program is None:

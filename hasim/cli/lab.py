@@ -19,7 +19,7 @@ from hasim.course.notebooks import detect_system_language, get_learner_folder
 from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 from hasim.tools.equivalents.verbs import CRM, PCS
 
 SETTINGS = Path(__file__).with_name("settings")

@@ -18,9 +18,9 @@ from hasim.cli.input_files import (
     read_session_text,
     warn_about_mismatch,
 )
+from hasim.cluster.status.cluster_status import read_unsimulated_settings
+from hasim.cluster.support.settings import format_setting_warnings
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker.cluster_status import read_unsimulated_settings
-from hasim.pacemaker.settings import format_setting_warnings
 from hasim.session import ReplayError, Session, SessionError
 
 EXAMPLES = (

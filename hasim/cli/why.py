@@ -17,7 +17,7 @@ from hasim.cli.input_files import (
 )
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 
 EXAMPLES = (
     "hasim why cib.xml",

@@ -8,17 +8,17 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Protocol, TypeVar
 
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.world import World
 from hasim.course.name_checks import CheckedSession, ValidNames
 from hasim.i18n import Message, translate
-from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.world import World
+from hasim.replay.autosave_journal import LEARNER_KEYS
+from hasim.replay.errors import UnknownNameError, VerbError
+from hasim.replay.inputs import FORMAT_VERSION, SessionInput
+from hasim.replay.steps import SETUP_KEY
+from hasim.replay.verbs import read_resources
 from hasim.session import Session, SessionError
-from hasim.session.autosave_journal import LEARNER_KEYS
-from hasim.session.errors import UnknownNameError, VerbError
-from hasim.session.inputs import FORMAT_VERSION, SessionInput
-from hasim.session.steps import SETUP_KEY
-from hasim.session.verbs import read_resources
 
 Inputs = tuple[Mapping[str, Any], ...]
 """Session inputs in file format, such as ``{"at": "node1", "run": "..."}`` or ``{"settle": True}``."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.cib import INFINITY
-from hasim.pacemaker.http_client import OK, find_client_outages, find_floating_address, request_page
-from hasim.pacemaker.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
-from hasim.pacemaker.world import MutableCluster
+from hasim.cluster.status.http_client import OK, find_client_outages, find_floating_address, request_page
+from hasim.cluster.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
+from hasim.cluster.world import Simulation
+from hasim.replay.timeline import PlacementInterval
 from hasim.session import Session
-from hasim.session.timeline import PlacementInterval
 from hasim.views.cluster import FENCE
 from hasim.views.resource_hierarchy import list_primitives
 from hasim.views.scores import build_score_matrix
@@ -105,6 +105,6 @@ def _list_outages(session: Session, resource: str) -> list[tuple[float, float | 
 
 
 def _is_client_served(session: Session) -> bool:
-    cluster = MutableCluster(session.world)
+    cluster = Simulation(session.world)
     address = find_floating_address(cluster)
     return bool(address) and request_page(cluster, address).seen == OK

@@ -12,11 +12,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final, Self
 
+from hasim.cluster.status.cluster_status import ClusterStatus, find_running
 from hasim.i18n import translate
-from hasim.pacemaker.cluster_status import ClusterStatus, find_running
+from hasim.replay.errors import check_name
+from hasim.replay.verbs import read_resources
 from hasim.session import Session
-from hasim.session.errors import check_name
-from hasim.session.verbs import read_resources
 
 STATUS_VALUES: Final = {
     "state": ("online", "offline", "standby", "maintenance", "unclean", "pending"),

@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Cib, Element
+from hasim.cluster.status.cluster_status import ClusterStatus, find_running
+from hasim.cluster.status.http_client import OK, request_page
+from hasim.cluster.status.records import ClientRecord
+from hasim.cluster.world import Simulation
 from hasim.course.exercise import NoClusterError
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import EventRecord
-from hasim.pacemaker.cluster_status import ClusterStatus, find_running
-from hasim.pacemaker.http_client import OK, request_page
-from hasim.pacemaker.records import ClientRecord
-from hasim.pacemaker.world import MutableCluster
+from hasim.replay.sandbox import simulate
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
-from hasim.session.sandbox import simulate
-from hasim.session.scenarios.site_network import VIRTUAL_ADDRESS
 
 
 def get_view(session: Session) -> ClusterStatus:
@@ -119,7 +119,7 @@ def list_cli_constraints(session: Session) -> list[str]:
 
 def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
     """Return the node that answers an HTTP request to the address, or ""."""
-    response = request_page(MutableCluster(session.world), address)
+    response = request_page(Simulation(session.world), address)
     return response.servers[0] if response.seen == OK else ""
 
 

@@ -5,8 +5,8 @@ from dataclasses import astuple, dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from hasim.course.question import KINDS, ClusterQuestion, is_correct
+from hasim.replay.dataframes import build_frame
 from hasim.session import Session
-from hasim.session.dataframes import build_frame
 
 if TYPE_CHECKING:
     import pandas as pd

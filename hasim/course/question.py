@@ -13,8 +13,8 @@ from hasim.course import measurements
 from hasim.course.name_checks import ValidNames
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
+from hasim.replay.errors import check_name
 from hasim.session import Session
-from hasim.session.errors import check_name
 from hasim.views.resource_hierarchy import list_primitives
 
 NOWHERE: Final = "nowhere"

@@ -19,8 +19,8 @@ from hasim.course.exercise import (
 from hasim.course.name_checks import ValidNames
 from hasim.course.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
 from hasim.i18n import Message, translate
+from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
-from hasim.session.sandbox import simulate
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,14 +6,14 @@ from collections.abc import Collection, Iterable, Iterator
 from enum import IntEnum
 
 from hasim.cib.score import format_score
+from hasim.core.failcount import PREFIX, attribute_name, fail_count
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
+from hasim.core.scheduler.summary import FencingRow
 from hasim.explain.cause import Cause, format_names
 from hasim.explain.reason_text import describe_reason, describe_result
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.history.failcount import PREFIX, attribute_name, fail_count
-from hasim.pacemaker.scheduler.history.result_codes import ExecutionStatus
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.summary import FencingRow
 
 
 class Activity(IntEnum):

@@ -8,14 +8,14 @@ from functools import cached_property
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.reason_text import describe_result
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
-from hasim.tools.crmsh.object_index import CibObject
-from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
+from hasim.tools.crm.language.object_index import CibObject
+from hasim.tools.crm.language.schema import CibSchema
 
 OPTION_BY_CAUSE: Final = {
     CauseKind.STICKINESS: "resource-stickiness",

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Element
+from hasim.core.resource import Bundle, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.core.scheduler.unpack.location import match_pattern
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
-from hasim.pacemaker.scheduler.resource import Bundle, Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.unpack.location import match_pattern
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _PROMOTION_ACTIONS = ("promote", "demote")
 

@@ -7,6 +7,12 @@ from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 
 from hasim.cib import Cib
+from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_status, read_statuses
+from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord, TransitionRecord
+from hasim.cluster.world import Simulation, World
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import schedule
+from hasim.core.scheduler.unpack.colocation import this_with
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_node
@@ -14,15 +20,9 @@ from hasim.explain.resource import explain_resource, find_unsettled_resources
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.reachability import passes_firewalls
+from hasim.linux.network.reachability import passes_firewalls
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import EventRecord
-from hasim.pacemaker.cluster_status import find_running, get_node_cib, read_status, read_statuses
-from hasim.pacemaker.records import FenceSuccessRecord, OperationRecord, TransitionRecord
-from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.unpack.colocation import this_with
-from hasim.pacemaker.world import MutableCluster, World
 
 PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 
@@ -146,16 +146,16 @@ def _describe_firewalls(world: World, node: str, lang: str) -> Iterator[str]:
     running = [name for name in world.nodes if world.machines[name].on and name in addresses]
     pairs = [(a, b) for a in running for b in running if a != b and node in (a, b)]
     for owner in (name for name in running if world.machines[name].chains):
-        stage = MutableCluster(world)  # Without the other firewalls, only this one can be the cause.
+        sim = Simulation(world)  # Without the other firewalls, only this one can be the cause.
         for name in running:
             if name != owner:
-                stage.machines[name] = replace(world.machines[name], chains={})
+                sim.machines[name] = replace(world.machines[name], chains={})
         blocked = [
             f"{daemon} ({port}/{protocol})"
             for daemon, protocol, port in (("corosync", "udp", COROSYNC_PORT), ("pcsd", "tcp", 2224))
             if any(
                 world.machines[target].is_active(f"{daemon}.service")
-                and not passes_firewalls(stage, source, addresses[target], protocol, port)
+                and not passes_firewalls(sim, source, addresses[target], protocol, port)
                 for source, target in pairs
             )
         ]

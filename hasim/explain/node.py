@@ -5,6 +5,9 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
+from hasim.core.node import Node
+from hasim.core.roles import OnFail
+from hasim.core.scheduler import Decision, schedule
 from hasim.explain.activity import describe_fencing
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
@@ -14,9 +17,6 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.i18n import format_list
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.roles import OnFail
 
 
 def explain_node(

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.i18n import has_message, translate
-from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 
 NOT_INSTALLED = 5
 TIMED_OUT = 2

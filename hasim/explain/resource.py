@@ -7,6 +7,9 @@ from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.explain.activity import Activity, describe_operations, rank_activity
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
@@ -29,9 +32,6 @@ from hasim.explain.transition_prediction import (
 )
 from hasim.explain.what_if import WhatIfScheduler
 from hasim.i18n import format_list, translate
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
 SITUATIONS = (
     "blocked",

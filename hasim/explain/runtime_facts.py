@@ -6,11 +6,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib
-from hasim.pacemaker.agent_notices import AgentNotice, find_agent_notices
-from hasim.pacemaker.agents.node_attributes import find_external_attributes, list_resource_stubs
-from hasim.pacemaker.cluster_status import get_node_cib, read_status, read_statuses
-from hasim.pacemaker.corosync.votequorum import has_tie_breaker
-from hasim.pacemaker.fencing.devices import (
+from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
+from hasim.cluster.corosync.votequorum import has_tie_breaker
+from hasim.cluster.fencing.devices import (
     FenceDevice,
     can_fence,
     list_capable_devices,
@@ -18,8 +16,10 @@ from hasim.pacemaker.fencing.devices import (
     read_devices,
     read_topology,
 )
-from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.pacemaker.world import MutableCluster, World
+from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.cluster.status.cluster_status import get_node_cib, read_status, read_statuses
+from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
+from hasim.cluster.world import Simulation, World
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,13 +70,13 @@ def collect_runtime_facts(world: World) -> RuntimeFacts:
     if node is None or status is None:
         return RuntimeFacts()
     unclean = [name for name, state in status.nodes.items() if state == "unclean"]
-    stage = MutableCluster(world)
-    fencing = {name: _diagnose_fencing(stage, node, name) for name in unclean}
+    sim = Simulation(world)
+    fencing = {name: _diagnose_fencing(sim, node, name) for name in unclean}
     problems = {name: problem for name, problem in fencing.items() if problem is not None}
     cib = get_node_cib(world, node)
     has_stubs = list_resource_stubs(world.stub_agents)
     unknown = find_external_attributes(cib) if cib is not None and has_stubs else frozenset()
-    notices = find_agent_notices(stage, node, cib) if cib is not None else {}
+    notices = find_agent_notices(sim, node, cib) if cib is not None else {}
     missing = dict(_diagnose_missing_nodes(world, node))
     return RuntimeFacts(_count_votes(world, node), problems, missing, unknown, notices=notices)
 
@@ -103,13 +103,13 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
     return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing, is_tie)
 
 
-def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingProblem | None:
+def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Return why a target cannot be fenced: no device covers it, none may run, or the last attempt failed."""
-    devices = list_configured_devices(stage, node)
+    devices = list_configured_devices(sim, node)
     if not devices:
-        is_watchdog_unused = stage.stacks[node].sbd is not None and not get_watchdog_timeout(stage, node)
+        is_watchdog_unused = sim.stacks[node].sbd is not None and not get_watchdog_timeout(sim, node)
         return FencingProblem("no-watchdog-timeout" if is_watchdog_unused else "disabled")
-    matching = tuple(device.id for device in devices if can_fence(stage, node, device, target))
+    matching = tuple(device.id for device in devices if can_fence(sim, node, device, target))
     if not matching:
         missing = tuple(device.id for device in devices if device.agent is None)
         return (
@@ -118,14 +118,12 @@ def _diagnose_fencing(stage: MutableCluster, node: str, target: str) -> FencingP
             else FencingProblem("unknown", tuple(device.id for device in devices))
         )
     usable = {*matching, "watchdog"}  # The fencer provides the watchdog device itself.
-    unusable = [[name for name in level if name not in usable] for level in read_topology(stage, node, target).values()]
+    unusable = [[name for name in level if name not in usable] for level in read_topology(sim, node, target).values()]
     if unusable and all(unusable):
         return FencingProblem("level", tuple(dict.fromkeys(name for level in unusable for name in level)))
-    if not any(
-        list_capable_devices(stage, node, target) for node in stage.nodes if stage.stacks[node].fencer is not None
-    ):
+    if not any(list_capable_devices(sim, node, target) for node in sim.nodes if sim.stacks[node].fencer is not None):
         return FencingProblem("banned", matching)
-    fencer = stage.stacks[node].fencer
+    fencer = sim.stacks[node].fencer
     for operation in fencer.history(target) if fencer is not None else ():
         if operation.ended and operation.reason:
             return FencingProblem("failed", operation.used or tuple(device.id for device in devices), operation.reason)

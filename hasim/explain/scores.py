@@ -8,14 +8,14 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.cib.score import format_score
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.actions.action import Action
+from hasim.core.scheduler.reason import Reason
+from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreRecord
 from hasim.explain.reason_text import describe_reason
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.reason import Reason
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause, ScoreRecord
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.core.resource import Bundle, Clone, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.working_set import WorkingSet
 
 
 @dataclass(frozen=True, slots=True)

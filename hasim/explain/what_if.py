@@ -8,9 +8,9 @@ from datetime import UTC, tzinfo
 from functools import reduce
 
 from hasim.cib import Cib, CibError
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
-from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.core.scheduler.working_set import WorkingSet
 
 CibEdit = Callable[[Cib], Cib]
 

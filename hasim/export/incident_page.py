@@ -12,9 +12,9 @@ from typing import Any
 from hasim.export.templating import render_template
 from hasim.i18n import translate
 from hasim.importers.pe_inputs import RecordedIncident
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 from hasim.plotting.rendering import encode_figure, open_figure
-from hasim.session.timeline import FailCountChange, ThresholdInterval, Timeline, find_intervals
+from hasim.replay.timeline import FailCountChange, ThresholdInterval, Timeline, find_intervals
 from hasim.views.animation import AnimationFrame
 from hasim.views.animation.incident import animate_incident
 from hasim.views.cluster_builder import build_cluster_view

@@ -7,16 +7,16 @@ from functools import partial
 from typing import Final, NamedTuple
 
 import hasim
+from hasim.cluster import World
+from hasim.cluster.status.event_text import describe_record
 from hasim.explain.live_cluster import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import World
-from hasim.pacemaker.event_text import describe_record
 from hasim.plotting.rendering import render_plot
+from hasim.replay.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.terminal.shell_input import format_prompt
 from hasim.session import Session, Step
-from hasim.session.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
-from hasim.session.terminal.shell_input import format_prompt
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view

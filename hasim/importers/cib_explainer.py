@@ -8,6 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster.agents.node_attributes import find_external_attributes
 from hasim.explain.activity import describe_fencing, describe_operations, describe_other_actions
 from hasim.explain.explanation import Explanation
 from hasim.explain.impossible_roles import find_impossible_roles
@@ -18,7 +19,6 @@ from hasim.explain.transition_prediction import resolve_primitives
 from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
 from hasim.i18n import translate
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
-from hasim.pacemaker.agents.node_attributes import find_external_attributes
 
 _WORK_LIMIT = 6_000
 _MIN_EXPLAINED, _MAX_EXPLAINED = 3, 60

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.cib import Cib, CibError, Element, parse_xml
+from hasim.core.failcount import LAST_PREFIX, PREFIX
 from hasim.importers.errors import ConfigImportError
-from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
-from hasim.tools.working_set import has_legacy_failures
+from hasim.tools.common.working_set import has_legacy_failures
 
 _SECTIONS: Final = ("resources", "nodes", "constraints", "crm_config")
 

@@ -16,6 +16,7 @@ from hasim.cib.dialect import infer_dialect
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
+from hasim.cluster.primitive_lookup import list_primitives
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
@@ -42,16 +43,15 @@ from hasim.importers.scheduler_forecast import (
     list_nodes,
     simulate_startup,
 )
-from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.replay.digests import recompute_digests
+from hasim.replay.inputs import INCOMPLETE_KEY
+from hasim.replay.masking import strip_cib
+from hasim.replay.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
+from hasim.replay.scenarios.sbd import validate_sbd_variables
+from hasim.replay.scenarios.site_network import is_host_name
 from hasim.session import Session
-from hasim.session.digests import recompute_digests
-from hasim.session.inputs import INCOMPLETE_KEY
-from hasim.session.masking import strip_cib
-from hasim.session.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
-from hasim.session.scenarios.sbd import validate_sbd_variables
-from hasim.session.scenarios.site_network import is_host_name
-from hasim.tools.crmsh.formatter.configuration import format_configuration
-from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.crm.language.formatter.configuration import format_configuration
+from hasim.tools.crm.language.schema import CibSchema
 
 MAX_LIVE_SIZE: Final = 2_400
 """Limit on primitives times nodes; larger clusters are too slow to simulate."""

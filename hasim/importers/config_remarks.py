@@ -10,16 +10,16 @@ from typing import Final
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cib.value_parsing import parse_boolean
+from hasim.cluster.agents import list_agents
+from hasim.cluster.agents.node_attributes import find_external_attributes, iter_published_attributes
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.support.settings import SETTINGS, SettingUse, iter_setting_uses
+from hasim.core.roles import Role
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import translate
 from hasim.importers.missing_constraints import iter_unconstrained
-from hasim.pacemaker.agents import list_agents
-from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_published_attributes
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.settings import SETTINGS, SettingUse, iter_setting_uses
-from hasim.session.scenarios.host_requirements import get_agent_name
-from hasim.tools.crmsh.agent_data import AGENTS
+from hasim.replay.scenarios.host_requirements import get_agent_name
+from hasim.tools.crm.language.agent_data import AGENTS
 
 MAX_NAMES: Final = 6
 """Names listed per remark; the rest are only counted."""

@@ -8,16 +8,16 @@ from typing import Final
 
 from hasim.cib import Cib, Dialect
 from hasim.cib.secrets import mask_text
+from hasim.cluster.corosync.conf import ConfError, ConfSection, CorosyncConf, read_conf
+from hasim.cluster.corosync.conf_keys import KEYS, KeySupport, iter_settings
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.import_notes import ImportNote
-from hasim.linux.reachability import is_address
-from hasim.pacemaker.corosync.conf import ConfError, ConfSection, CorosyncConf, read_conf
-from hasim.pacemaker.corosync.conf_keys import KEYS, KeySupport, iter_settings
-from hasim.session.scenarios.config_files import format_default_conf
-from hasim.session.scenarios.corosync import match_entries, parse_sections, read_imported_conf
-from hasim.session.scenarios.header_validation import DEFAULT_NODES, list_members
-from hasim.session.scenarios.sbd import infer_sbd_setup
-from hasim.session.scenarios.site_network import is_host_name
+from hasim.linux.network.reachability import is_address
+from hasim.replay.scenarios.config_files import format_default_conf
+from hasim.replay.scenarios.corosync import match_entries, parse_sections, read_imported_conf
+from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members
+from hasim.replay.scenarios.sbd import infer_sbd_setup
+from hasim.replay.scenarios.site_network import is_host_name
 from hasim.tools.pcs.cluster.corosync_conf import format_conf, list_node_sections
 
 ADDRESSING_KEYS: Final = (

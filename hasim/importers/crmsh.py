@@ -10,13 +10,13 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.ids import is_id, sanitize_id
 from hasim.cib.secrets import mask_text
+from hasim.cluster.fencing.stubs import HOST_PARAMETERS, parse_hostlist
 from hasim.importers.errors import ConfigImportError
-from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS, parse_hostlist
-from hasim.session.scenarios.host_requirements import list_parameter_values
-from hasim.tools.crmsh.diagnostics import Severity
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.load import load_statements
-from hasim.tools.crmsh.parser.statement import KEYWORDS
+from hasim.replay.scenarios.host_requirements import list_parameter_values
+from hasim.tools.crm.language.diagnostics import Severity
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.load import load_statements
+from hasim.tools.crm.language.parser.statement import KEYWORDS
 
 BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
 """The name of a node attribute that Pacemaker evaluates itself."""

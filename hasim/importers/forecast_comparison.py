@@ -14,13 +14,10 @@ from functools import cached_property
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.i18n import format_list, translate
-from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
-from hasim.linux.world import EventRecord
-from hasim.pacemaker import World
-from hasim.pacemaker.agents.ocf import OK, PROMOTED
-from hasim.pacemaker.daemons.status_edits import put_attribute
-from hasim.pacemaker.records import (
+from hasim.cluster import World
+from hasim.cluster.agents.ocf import OK, PROMOTED
+from hasim.cluster.daemons.status_edits import put_attribute
+from hasim.cluster.status.records import (
     FenceFailureRecord,
     FenceSuccessRecord,
     JoinRecord,
@@ -28,11 +25,14 @@ from hasim.pacemaker.records import (
     TransitionEndRecord,
     TransitionRecord,
 )
-from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.session.sandbox import Sandbox
-from hasim.session.scenarios.recorded_status import (
+from hasim.core.failcount import LAST_PREFIX, PREFIX
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.i18n import format_list, translate
+from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
+from hasim.linux.world import EventRecord
+from hasim.replay.sandbox import Sandbox
+from hasim.replay.scenarios.recorded_status import (
     find_agentless_resources,
     is_shutting_down,
     list_recorded_instances,
@@ -180,7 +180,7 @@ class ForecastComparison:
     """
 
     def __init__(self, cib: Cib, initial: World) -> None:
-        sandbox = Sandbox(initial, lambda stage: len(stage.records) > MAX_RECORDS)
+        sandbox = Sandbox(initial, lambda sim: len(sim.records) > MAX_RECORDS)
         sandbox.apply({"wait": OBSERVATION_SECONDS})
         self.settled = len(sandbox.world.records) <= MAX_RECORDS and sandbox.settle()
         self.world = sandbox.world

@@ -13,7 +13,7 @@ from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
-from hasim.session.share_link import is_link
+from hasim.replay.share_link import is_link
 
 MAX_BYTES: Final = 8 * 1024 * 1024
 """More than ten times the size of a CIB with hundreds of resources on dozens of nodes."""

@@ -8,27 +8,27 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
+from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
+from hasim.cluster.fencing.stubs import HOST_PARAMETERS
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.remote.daemon import PORT
+from hasim.cluster.support.settings import find_unsimulated_settings, group_setting_uses
+from hasim.cluster.support.unsupported import find_unsupported_features
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host
+from hasim.core.scheduler.resource_attributes import parameters
 from hasim.i18n import format_list, has_message, translate
 from hasim.importers.config_remarks import abbreviate_names, iter_misspelled_agents
-from hasim.linux.shell_quoting import quote_command
-from hasim.pacemaker.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
-from hasim.pacemaker.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
-from hasim.pacemaker.fencing.stubs import HOST_PARAMETERS
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.remote.daemon import PORT
-from hasim.pacemaker.scheduler.history.parameter_changes import is_addressed_by_host
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.resource_attributes import parameters
-from hasim.pacemaker.settings import find_unsimulated_settings, group_setting_uses
-from hasim.pacemaker.unsupported import find_unsupported_features
-from hasim.session.scenarios.host_requirements import (
+from hasim.linux.shell.quoting import quote_command
+from hasim.replay.scenarios.host_requirements import (
     ADDRESS_AGENTS,
     PING,
     HostRequirements,
     get_agent_name,
     list_parameter_values,
 )
-from hasim.session.scenarios.recorded_status import unpack_recorded_status
+from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 
 MAX_LISTED_IDS: Final = 6
 """Ids listed per note; the rest are only counted."""

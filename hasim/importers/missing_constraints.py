@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from hasim.pacemaker.agents.storage_prerequisites import read_prerequisites
-from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
-from hasim.pacemaker.scheduler.resource import Clone
-from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.cluster.agents.storage_prerequisites import read_prerequisites
+from hasim.core.resource import Clone
+from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.core.scheduler.working_set import WorkingSet
 
 
 def iter_unconstrained(cluster: WorkingSet, tag: str) -> Iterator[tuple[str, str]]:

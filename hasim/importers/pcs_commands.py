@@ -9,14 +9,14 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
+from hasim.cluster.daemons.election import put_property
+from hasim.cluster.primitive_lookup import list_primitives
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_corosync import StackSettings
-from hasim.pacemaker.daemons.election import put_property
-from hasim.pacemaker.primitive_lookup import list_primitives
+from hasim.replay.scenarios.header_validation import MAX_NODES
+from hasim.replay.scenarios.site_network import is_host_name
 from hasim.session import Session
-from hasim.session.scenarios.header_validation import MAX_NODES
-from hasim.session.scenarios.site_network import is_host_name
 from hasim.tools.pcs.invocation import tolerate_unknown_agents
 
 _COMMAND: Final = re.compile(

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
+from hasim.cluster.corosync.conf import ConfSection
 from hasim.importers.indented_text import IndentedLine
-from hasim.pacemaker.corosync.conf import ConfSection
-from hasim.session.scenarios.sbd import SBD_VARIABLES
+from hasim.replay.scenarios.sbd import SBD_VARIABLES
 from hasim.tools.pcs.cluster.corosync_conf import LINK_NAMES, format_conf
 
 _KEYWORDS: Final = ("transport", "link", "compression", "crypto", "totem", "quorum", "model", "heuristics")

@@ -12,7 +12,7 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.importers.config import parse_config
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.scheduler_forecast import SchedulerForecast
-from hasim.session.masking import strip_cib
+from hasim.replay.masking import strip_cib
 
 _INPUT: Final = re.compile(r"(^|[/\\-])pe-(input|warn|error)-(\d+)(\.xml)?(\.bz2|\.gz)?$")
 

@@ -7,18 +7,18 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster.agents.node_attributes import find_published_attribute
+from hasim.cluster.daemons.status_edits import put_attribute
+from hasim.core.roles import Role
+from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.summary import TransitionSummary
+from hasim.core.scheduler.summary_text import summary_lines
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.simulate.injection import Injections, inject
+from hasim.core.simulate.transition import simulate_transition
 from hasim.explain.what_if import CibEdit, WhatIfScheduler
-from hasim.pacemaker.agents.node_attributes import find_published_attribute
-from hasim.pacemaker.daemons.status_edits import put_attribute
-from hasim.pacemaker.scheduler.resource_attributes import parameters
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.summary import TransitionSummary
-from hasim.pacemaker.scheduler.summary_text import summary_lines
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.pacemaker.simulate.injection import Injections, inject
-from hasim.pacemaker.simulate.transition import simulate_transition
-from hasim.session.scenarios.sbd import infer_sbd_setup
+from hasim.replay.scenarios.sbd import infer_sbd_setup
 
 MAX_TRANSITIONS = 8
 """The maximum number of transitions in which a cluster settles: probes, starts, promotions."""

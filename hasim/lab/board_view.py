@@ -24,7 +24,7 @@ from hasim.lab.widgets.input_listener import InputListener
 from hasim.lab.widgets.outage_search import OutageSearchPanel
 from hasim.lab.widgets.splitter import Splitter
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
-from hasim.session.autosave_journal import has_same_start
+from hasim.replay.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
 
 OVERFLOW = "overflow"

@@ -12,7 +12,7 @@ from enum import StrEnum
 from itertools import compress
 from operator import is_not
 
-from hasim.linux.fast_replace import replace
+from hasim.util.fast_replace import replace
 
 _WORDS = {
     errno.ENOENT: "No such file or directory",

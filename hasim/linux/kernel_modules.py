@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Final
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.machine import Machine
+from hasim.util.fast_replace import replace
 
 KNOWN: Final = frozenset(
     {"softdog", "iTCO_wdt", "i6300esb", "dlm", "gfs2", "drbd", "bonding", "8021q", "dummy", "loop", "nfs"}

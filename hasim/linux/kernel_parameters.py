@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
 from hasim.linux.events import MachineBooted
-from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_off, power_reset
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.filesystem import FileSystem
@@ -67,8 +67,8 @@ def list_conf_files(files: FileSystem) -> list[str]:
 
 
 @on(MachineBooted)
-def _reset_parameters(stage: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
-    machine = stage.machines[event.node]
+def _reset_parameters(sim: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
+    machine = sim.machines[event.node]
     configured = [pair for path in list_conf_files(machine.files) for pair in parse_settings(machine.files.read(path))]
     if machine.files.is_dir(ROOT):
         current = [path for path in machine.files.list_tree(ROOT) if machine.files.is_file(path)]
@@ -81,17 +81,17 @@ def _reset_parameters(stage: MutableWorld, event: ScheduledEvent[MachineBooted])
             machine = with_parameter(machine, name, value)
         except KeyError:
             continue
-    stage.machines[event.node] = machine
+    sim.machines[event.node] = machine
 
 
-def trigger_sysrq(stage: MutableWorld, node: str, key: str) -> None:
+def trigger_sysrq(sim: MutableWorld, node: str, key: str) -> None:
     """Act on a key written to /proc/sysrq-trigger: ``b`` resets, ``o`` powers off and ``c`` crashes the machine.
 
     A crashed machine stays down, unless ``kernel.panic`` or the watchdog of sbd restarts it.
     """
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     restarts = get_parameter(machine, "kernel.panic") != "0" or machine.is_active("sbd.service")
     if key not in "bcos":
         raise Unsupported(f"the SysRq key {key!r}")
     if key != "s":
-        (power_reset if key == "b" or (key == "c" and restarts) else power_off)(stage, node)
+        (power_reset if key == "b" or (key == "c" and restarts) else power_off)(sim, node)

@@ -4,28 +4,28 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.time_formats import format_journal_time, format_syslog_time
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
 
 
-def append_log(stage: MutableWorld, node: str, path: str, line: str) -> None:
+def append_log(sim: MutableWorld, node: str, path: str, line: str) -> None:
     """Append a line to a log file; nothing happens if its directory is missing."""
-    if stage.logs:
-        stage.machines[node] = stage.machines[node].append_to_file(path, line + "\n", now=stage.now)
+    if sim.logs:
+        sim.machines[node] = sim.machines[node].append_to_file(path, line + "\n", now=sim.now)
 
 
-def syslog(stage: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> None:
+def syslog(sim: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> None:
     """Write a message of the program ``tag`` to the journal and, if rsyslog is installed, to the syslog file."""
-    if not stage.logs:
+    if not sim.logs:
         return
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     sender = f"{tag}[{pid}]" if pid else tag
-    line = f"{format_journal_time(stage.now, stage.timezone)} {node} {sender}: {text}\n"
-    stage.machines[node] = replace(machine, journal=machine.journal.append(line))
+    line = f"{format_journal_time(sim.now, sim.timezone)} {node} {sender}: {text}\n"
+    sim.machines[node] = replace(machine, journal=machine.journal.append(line))
     if "rsyslog" in machine.packages:
         shown = tag if tag == "systemd" else sender
-        time = format_syslog_time(stage.now, stage.timezone)
-        append_log(stage, node, machine.os.syslog, f"{time} {node} {shown}: {text}")
+        time = format_syslog_time(sim.now, sim.timezone)
+        append_log(sim, node, machine.os.syslog, f"{time} {node} {shown}: {text}")

@@ -8,12 +8,12 @@ from enum import StrEnum
 from typing import Any
 
 from hasim.cib import Dialect
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
+from hasim.linux.network.packet_filter import Chains, Packet, find_verdict
 from hasim.linux.os_profile import DEFAULT_PROFILE, OsProfile
-from hasim.linux.packet_filter import Chains, Packet, find_verdict
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.services.unitfile import UnitFile
+from hasim.util.fast_replace import replace
 
 COROSYNC_PORT = 5405
 """Where Corosync listens (UDP), unless its file says otherwise."""

@@ -11,13 +11,13 @@ import heapq
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from hasim.linux.execution_budget import BudgetExceeded, BudgetPause, spend
-from hasim.linux.fast_replace import replace
 from hasim.linux.world import EventRecord, ScheduledEvent, World
+from hasim.util.execution_budget import BudgetExceeded, BudgetPause, spend
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
-    from hasim.linux.network import Network
+    from hasim.linux.network.state import Network
     from hasim.linux.storage.disks import DiskStorage
 
 _EVENT = 100
@@ -27,7 +27,7 @@ _LAST = 100 * 365 * 86_400_000
 
 Data = TypeVar("Data")
 Handler = Callable[[Any, ScheduledEvent[Data]], None]
-"""A function ``(stage, event)``; those of the cluster take a :class:`hasim.pacemaker.world.MutableCluster`."""
+"""A function ``(sim, event)``; those of the cluster take a :class:`hasim.cluster.world.Simulation`."""
 
 _handlers: dict[type, list[Handler[Any]]] = {}
 
@@ -45,7 +45,7 @@ def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
 class MutableWorld:
     """A mutable copy of a world. Create one per input and :meth:`freeze` it afterwards.
 
-    :class:`hasim.pacemaker.world.MutableCluster` adds the cluster software.
+    :class:`hasim.cluster.world.Simulation` adds the cluster software.
     """
 
     logs = True

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.linux.events import BootCompletionDue, MachineBooted, MachineOff, NetworkChanged, ShutdownCheckDue
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.kernel_modules import list_boot_modules, with_modules
 from hasim.linux.log import syslog
@@ -14,6 +13,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import list_boot_units
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -24,19 +24,19 @@ BOOT_MS = 25_000
 FIRST_PID = 1
 
 
-def power_off(stage: MutableWorld, node: str) -> None:
+def power_off(sim: MutableWorld, node: str) -> None:
     """Cut the power, discarding all volatile state, and emit `MachineOff`."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     if machine.power is PowerState.OFF:
         return
     for state in machine.units.values():
         if state.timer:
-            stage.cancel(state.timer)
-    for event in stage.list_pending(BootCompletionDue):
+            sim.cancel(state.timer)
+    for event in sim.list_pending(BootCompletionDue):
         if event.node == node:
-            stage.cancel(event.number)
-    stage.machines[node] = without_power(machine)
-    stage.emit(MachineOff(), node)
+            sim.cancel(event.number)
+    sim.machines[node] = without_power(machine)
+    sim.emit(MachineOff(), node)
 
 
 def without_power(machine: Machine) -> Machine:
@@ -68,18 +68,18 @@ def _reset_run_directory(files: FileSystem, directories: tuple[str, ...]) -> Fil
     return files
 
 
-def power_on(stage: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
+def power_on(sim: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
     """Power on a machine unless it is broken. Its enabled units start after ``boot`` ms."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     if machine.power is PowerState.OFF and not machine.broken:
-        stage.machines[node] = replace(machine, power=PowerState.BOOTING)
-        stage.schedule(boot, BootCompletionDue(), node)
+        sim.machines[node] = replace(machine, power=PowerState.BOOTING)
+        sim.schedule(boot, BootCompletionDue(), node)
 
 
-def power_reset(stage: MutableWorld, node: str) -> None:
+def power_reset(sim: MutableWorld, node: str) -> None:
     """Power-cycle a machine, as a reset button, kernel panic or watchdog does."""
-    power_off(stage, node)
-    power_on(stage, node)
+    power_off(sim, node)
+    power_on(sim, node)
 
 
 def with_kernel(machine: Machine) -> Machine:
@@ -89,15 +89,15 @@ def with_kernel(machine: Machine) -> Machine:
 
 
 @on(BootCompletionDue)
-def _boot(stage: MutableWorld, event: ScheduledEvent[BootCompletionDue]) -> None:
-    machine = with_kernel(stage.machines[event.node])
-    machine = with_modules(machine, list_boot_modules(machine.files), stage.now)
+def _boot(sim: MutableWorld, event: ScheduledEvent[BootCompletionDue]) -> None:
+    machine = with_kernel(sim.machines[event.node])
+    machine = with_modules(machine, list_boot_modules(machine.files), sim.now)
     selinux = _configured_selinux(machine)
-    stage.machines[event.node] = replace(machine, booted=stage.time, selinux=selinux)
-    syslog(stage, event.node, "systemd", "Startup finished.", 1)
-    stage.emit(MachineBooted(), event.node)
-    stage.emit(NetworkChanged(), event.node)
-    systemd.start_all(stage, event.node, list_boot_units(stage.machines[event.node].files))
+    sim.machines[event.node] = replace(machine, booted=sim.time, selinux=selinux)
+    syslog(sim, event.node, "systemd", "Startup finished.", 1)
+    sim.emit(MachineBooted(), event.node)
+    sim.emit(NetworkChanged(), event.node)
+    systemd.start_all(sim, event.node, list_boot_units(sim.machines[event.node].files))
 
 
 def _configured_selinux(machine: Machine) -> SELinuxMode:
@@ -110,19 +110,19 @@ def _configured_selinux(machine: Machine) -> SELinuxMode:
     return machine.selinux
 
 
-def shut_down(stage: MutableWorld, node: str, *, again: bool) -> None:
+def shut_down(sim: MutableWorld, node: str, *, again: bool) -> None:
     """Shut down as ``poweroff`` or, with ``again``, as ``reboot``: stop all units in order, then cut the power."""
-    active = [name for name, state in stage.machines[node].units.items() if state.active == "active"]
-    systemd.stop_all(stage, node, active)
-    stage.schedule(0, ShutdownCheckDue(again), node)
+    active = [name for name, state in sim.machines[node].units.items() if state.active == "active"]
+    systemd.stop_all(sim, node, active)
+    sim.schedule(0, ShutdownCheckDue(again), node)
 
 
 @on(ShutdownCheckDue)
-def _shutdown(stage: MutableWorld, event: ScheduledEvent[ShutdownCheckDue]) -> None:
+def _shutdown(sim: MutableWorld, event: ScheduledEvent[ShutdownCheckDue]) -> None:
     """Cut the power when no stop job is left; until then, check again every 100 ms."""
-    if systemd.is_busy(stage, event.node):
-        stage.schedule(100, event.data, event.node)
-    elif stage.machines[event.node].on:
-        power_off(stage, event.node)
+    if systemd.is_busy(sim, event.node):
+        sim.schedule(100, event.data, event.node)
+    elif sim.machines[event.node].on:
+        power_off(sim, event.node)
         if event.data.again:
-            power_on(stage, event.node)
+            power_on(sim, event.node)

@@ -12,7 +12,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
 from hasim.linux.events import ProcessContinued, ProcessEnded, ProcessSignalled, ProcessStarted, ProcessStopped
-from hasim.linux.fast_replace import replace
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -98,7 +98,7 @@ GRACEFUL = frozenset({"corosync", "pacemakerd", "httpd", "apache2", "pacemaker-r
 
 
 def spawn(
-    stage: MutableWorld,
+    sim: MutableWorld,
     node: str,
     name: str,
     command: str = "",
@@ -112,68 +112,68 @@ def spawn(
 
     Without ``unit``, the process inherits its parent's unit. A handler may already have ended it on return.
     """
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     above = machine.processes.by_pid.get(parent)
     pid = machine.processes.next_pid
     unit = unit or (above.unit if above else "")
-    process = Process(pid, parent, name, command or name, user, stage.time, unit, data=data)
-    stage.machines[node] = replace(machine, processes=machine.processes.add(process))
-    stage.emit(ProcessStarted(pid=pid, name=name), node)
+    process = Process(pid, parent, name, command or name, user, sim.time, unit, data=data)
+    sim.machines[node] = replace(machine, processes=machine.processes.add(process))
+    sim.emit(ProcessStarted(pid=pid, name=name), node)
     return pid
 
 
-def find_pids(stage: MutableWorld, node: str, name: str) -> list[int]:
+def find_pids(sim: MutableWorld, node: str, name: str) -> list[int]:
     """Return the ids of the processes with that name, oldest first."""
-    return [process.pid for process in stage.machines[node].processes.find_by_name(name)]
+    return [process.pid for process in sim.machines[node].processes.find_by_name(name)]
 
 
-def finish(stage: MutableWorld, node: str, pid: int, status: int = 0) -> None:
+def finish(sim: MutableWorld, node: str, pid: int, status: int = 0) -> None:
     """Make a process exit with a status, ignoring an unknown PID."""
-    reap(stage, node, pid, ExitStatus(status))
+    reap(sim, node, pid, ExitStatus(status))
 
 
-def reap(stage: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
+def reap(sim: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
     """Remove a process from the table and emit `ProcessEnded` with its exit status."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     process = machine.processes.by_pid.get(pid)
     if process is None:
         return
-    stage.machines[node] = replace(machine, processes=machine.processes.remove(pid))
+    sim.machines[node] = replace(machine, processes=machine.processes.remove(pid))
     status = None if outcome.signal else outcome.status
-    stage.emit(ProcessEnded(pid, process.name, process, outcome, outcome.signal or None, status), node)
+    sim.emit(ProcessEnded(pid, process.name, process, outcome, outcome.signal or None, status), node)
 
 
-def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
+def kill(sim: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     """Send a signal to a process; raise ProcessLookupError for an unknown PID.
 
     KILL ends any process immediately. Servers and the programs in :data:`GRACEFUL` receive other signals as
     `ProcessSignalled` events. Signals to a stopped process are delivered when it continues.
     """
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     process = machine.processes.by_pid.get(pid)
     if process is None:
         raise ProcessLookupError(3, "No such process")
     if signal in _TERMINAL_STOPS or signal == (STOP if process.stopped else CONT):
         return
     if signal == KILL:
-        reap(stage, node, pid, ExitStatus(signal=KILL))
+        reap(sim, node, pid, ExitStatus(signal=KILL))
     elif signal == CONT:
-        _change(stage, node, replace(process, stopped=False, stopped_at=0, pending=()))
-        stage.emit(ProcessContinued(process.name, stage.time - process.stopped_at), node)
+        _change(sim, node, replace(process, stopped=False, stopped_at=0, pending=()))
+        sim.emit(ProcessContinued(process.name, sim.time - process.stopped_at), node)
         for waiting in process.pending:
-            if pid in stage.machines[node].processes.by_pid:
-                kill(stage, node, pid, waiting)
+            if pid in sim.machines[node].processes.by_pid:
+                kill(sim, node, pid, waiting)
     elif signal == STOP:
-        _change(stage, node, replace(process, stopped=True, stopped_at=stage.time))
-        stage.emit(ProcessStopped(process.name), node)
+        _change(sim, node, replace(process, stopped=True, stopped_at=sim.time))
+        sim.emit(ProcessStopped(process.name), node)
     elif signal and process.stopped:
-        _change(stage, node, replace(process, pending=(*process.pending, signal)))
+        _change(sim, node, replace(process, pending=(*process.pending, signal)))
     elif signal and (process.name in GRACEFUL or "server" in process.data):
-        stage.emit(ProcessSignalled(pid=pid, name=process.name, signal=signal), node)
+        sim.emit(ProcessSignalled(pid=pid, name=process.name, signal=signal), node)
     elif signal not in _HARMLESS:
-        reap(stage, node, pid, ExitStatus(signal=signal))
+        reap(sim, node, pid, ExitStatus(signal=signal))
 
 
-def _change(stage: MutableWorld, node: str, process: Process) -> None:
-    machine = stage.machines[node]
-    stage.machines[node] = replace(machine, processes=machine.processes.add(process))
+def _change(sim: MutableWorld, node: str, process: Process) -> None:
+    machine = sim.machines[node]
+    sim.machines[node] = replace(machine, processes=machine.processes.add(process))

@@ -11,7 +11,7 @@ from dataclasses import MISSING, dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, NamedTuple, TypeVar
 
 from hasim.cib import Dialect
-from hasim.linux.network import Network
+from hasim.linux.network.state import Network
 from hasim.linux.storage.disks import DiskStorage
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ class ScheduledEvent(NamedTuple, Generic[Data_co]):
 
 @dataclass(frozen=True, slots=True)
 class EventRecord:
-    """Base class of the entries in a cluster's history; see :mod:`hasim.pacemaker.records` for the subclasses.
+    """Base class of the entries in a cluster's history; see :mod:`hasim.cluster.status.records` for the subclasses.
 
     Attributes
     ----------
@@ -65,7 +65,7 @@ class EventRecord:
 
 @dataclass(frozen=True, slots=True)
 class World:
-    """Machines, disks, the network, and the agenda; :class:`hasim.pacemaker.world.World` adds the cluster software.
+    """Machines, disks, the network, and the agenda; :class:`hasim.cluster.world.World` adds the cluster software.
 
     ``start`` is the wall-clock time at simulated time 0 in epoch seconds, ``time`` the simulated time in ms since then.
     ``records`` are those of the input that led to this world.

@@ -11,9 +11,9 @@ from matplotlib.transforms import ScaledTranslation
 
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
+from hasim.replay.errors import check_name
+from hasim.replay.timeline import Timeline
 from hasim.session import Session
-from hasim.session.errors import check_name
-from hasim.session.timeline import Timeline
 from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20

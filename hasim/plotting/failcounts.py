@@ -34,8 +34,8 @@ from hasim.plotting._time_axis import (
     resolve_source,
     set_time_axis,
 )
+from hasim.replay.timeline import ThresholdInterval, Timeline
 from hasim.session import Session
-from hasim.session.timeline import ThresholdInterval, Timeline
 from hasim.views.timeline_series import build_failcount_series, describe_failcounts, describe_outages
 
 _Series = Mapping[tuple[str, str], Sequence[tuple[float, int]]]

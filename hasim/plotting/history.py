@@ -31,8 +31,8 @@ from hasim.plotting._time_axis import (
     resolve_source,
     set_time_axis,
 )
+from hasim.replay.timeline import Timeline
 from hasim.session import Session
-from hasim.session.timeline import Timeline
 from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history
 
 LEAD_IN = 0.13

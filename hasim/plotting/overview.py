@@ -16,8 +16,8 @@ from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, ge
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import LEAD_IN, MAX_LABEL_WIDTH, plot_history
+from hasim.replay.timeline import Timeline
 from hasim.session import Session
-from hasim.session.timeline import Timeline
 from hasim.views.timeline_series import crop_to_recent
 
 _WIDTH = 7.2 * 72

@@ -10,22 +10,22 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Cib
+from hasim.cluster import World
+from hasim.cluster.status.cluster_status import get_node_cib
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.interpreter import BUILTINS
-from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import get_node_cib
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.common.options import Option, OptionArity
+from hasim.tools.common.tool_spec import ToolSpec
+from hasim.tools.common.tool_spec_registry import get_tool
 from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
+from hasim.tools.crm.language.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.crm.root_level import ROOT
-from hasim.tools.crm_mon.options import SECTIONS
-from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
-from hasim.tools.options import Option, OptionArity
+from hasim.tools.pacemaker.crm_mon.options import SECTIONS
 from hasim.tools.pcs.command_registry import find_command, format_main_usage, format_usage, list_next_words, list_nouns
 from hasim.tools.pcs.options import list_options
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.shell_runner import PATH
-from hasim.tools.tool_spec import ToolSpec
-from hasim.tools.tool_spec_registry import get_tool
+from hasim.tools.runtime.shell_runner import PATH
 
 _SEPARATORS = re.compile(r"\|\||&&|[;|&(`\n]|\$\(")
 _NODE_OPTIONS = ("node", "host", "node-up", "node-down", "node-fail", "status", "fence", "reboot", "unfence", "confirm")

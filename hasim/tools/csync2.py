@@ -10,14 +10,14 @@ from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from hashlib import sha256
 
+from hasim.cluster.world import Simulation
 from hasim.linux.filesystem import FileSystem, get_parent
+from hasim.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineFiles
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, getopt
 from hasim.linux.programs.registry import program
-from hasim.linux.reachability import ConnectFailure, connect, resolve
-from hasim.pacemaker.world import MutableCluster
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 CONFIG = "/etc/csync2/csync2.cfg"
 KEY = "/etc/csync2/key_hagroup"
@@ -80,19 +80,19 @@ def _run(context: NodeContext, options: ParsedOptions, config: str) -> int:
             continue
         for path in dirty:
             log(f"Updating {path} on {peer} ...\n")
-            if records.get(path) != _FORCED and _has_conflict(context.tree, context.stage.machines[target].files, path):
+            if records.get(path) != _FORCED and _has_conflict(context.tree, context.sim.machines[target].files, path):
                 context.err(f"While syncing file {path}:\nERROR from peer {peer}: File is also marked dirty here!\n")
                 failed.append(path)
             elif "d" not in options:
-                copy_files(context.stage, context.node, target, [path])
+                copy_files(context.sim, context.node, target, [path])
     _update_records(context.disk, {path: _FORCED if records.get(path) == _FORCED else _DIRTY for path in failed})
     (context.err if failed else log)(f"Finished with {len(failed)} errors.\n")
     return 1 if failed else 0
 
 
-def copy_files(stage: MutableCluster, source: str, target: str, patterns: Iterable[str]) -> None:
+def copy_files(sim: Simulation, source: str, target: str, patterns: Iterable[str]) -> None:
     """Copy the files that match paths or glob patterns between machines, and record them as synchronized."""
-    origin, goal = MachineFiles(stage, source), MachineFiles(stage, target)
+    origin, goal = MachineFiles(sim, source), MachineFiles(sim, target)
     digests = {}
     for path in _list_files(origin.tree, patterns):
         tree = goal.tree if goal.is_dir(get_parent(path)) else goal.tree.mkdir(get_parent(path), parents=True)
@@ -124,11 +124,11 @@ def _list_files(tree: FileSystem, patterns: Iterable[str]) -> Iterator[str]:
 
 def _find_peer(context: NodeContext, host: str) -> str:
     """Return the machine whose csync2 answers under a name, or an empty string."""
-    address = resolve(context.stage, context.node, host)
-    target = None if address is None else connect(context.stage, context.node, address, PORT)
+    address = resolve(context.sim, context.node, host)
+    target = None if address is None else connect(context.sim, context.node, address, PORT)
     if target is None or isinstance(target, ConnectFailure):
         return ""
-    return target if context.stage.machines[target].files.exists("/usr/sbin/csync2") else ""
+    return target if context.sim.machines[target].files.exists("/usr/sbin/csync2") else ""
 
 
 def _has_conflict(local: FileSystem, remote: FileSystem, path: str) -> bool:

@@ -1,6 +1,6 @@
 """sbd: the shared disks for fencing, the messages on them, and the watchdogs of a machine.
 
-The daemon itself (``sbd watch``) is started by its service; see :mod:`hasim.pacemaker.sbd`.
+The daemon itself (``sbd watch``) is started by its service; see :mod:`hasim.cluster.sbd`.
 """
 
 from __future__ import annotations
@@ -10,12 +10,8 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.cib import Unsupported
-from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
-from hasim.linux.programs.context import ProgramContext
-from hasim.linux.programs.registry import program
-from hasim.linux.storage.device_paths import explain_missing_disk
-from hasim.pacemaker import events
-from hasim.pacemaker.sbd.disk import (
+from hasim.cluster.daemons import events
+from hasim.cluster.sbd.disk import (
     EXIT,
     SLOTS,
     MessageSlot,
@@ -29,8 +25,12 @@ from hasim.pacemaker.sbd.disk import (
     send,
     write,
 )
-from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, parse_devices
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, parse_devices
+from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.programs.registry import program
+from hasim.linux.storage.device_paths import explain_missing_disk
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 USAGE = """\
 Shared storage fencing tool.
@@ -159,21 +159,21 @@ def _dispatch(context: NodeContext, given: SbdArgs) -> int:
         raise SbdUsageError
     done = commands[name](context, given)
     if not done:
-        hints = (explain_missing_disk(context.stage.machines[context.node], path) for path in given.devices)
+        hints = (explain_missing_disk(context.sim.machines[context.node], path) for path in given.devices)
         context.err(FAILED.rstrip("\n") + "".join(hints) + "\n")
     return 0 if done else 1
 
 
 def _read(context: NodeContext, path: str) -> SbdDisk | None:
     """Read the disk at a block device path; return None after a timeout if its storage does not respond."""
-    disk = find_readable_disk(context.stage, context.node, path)
+    disk = find_readable_disk(context.sim, context.node, path)
     if disk is None:
         context.wait(READING)
     return disk
 
 
 def _find_disk(context: NodeContext, path: str) -> bool:
-    return resolve_disk_path(context.stage, context.node, path) is not None
+    return resolve_disk_path(context.sim, context.node, path) is not None
 
 
 def _create(context: NodeContext, given: SbdArgs) -> bool:
@@ -191,7 +191,7 @@ def _create(context: NodeContext, given: SbdArgs) -> bool:
         if _read(context, path) is None:
             context.err(f"Failed to init device {path}\n")
             return False
-        disk = initialise(context.stage, context.node, path, times)
+        disk = initialise(context.sim, context.node, path, times)
         context.out(f"Creating version 2.1 header on device 3 (uuid: {disk.uuid})\n")
         context.out(f"Initializing {SLOTS} slots on device 3\nDevice {path} is initialized.\n")
     context.out("Did you check sbd service down on all nodes before? If not do so now and restart afterwards.\n")
@@ -264,7 +264,7 @@ def _allocate(context: NodeContext, given: SbdArgs) -> bool:
             return False
         if disk.slot(name) is None:
             context.out(f"slot {len(disk.slots)} is unused - trying to own\n")
-            write(context.stage, context.node, path, disk.with_slot(MessageSlot(name)))
+            write(context.sim, context.node, path, disk.with_slot(MessageSlot(name)))
             context.wait(disk.times.allocate)
         context.out(f"Slot for {name} has been allocated on {path}.\n")
     return True
@@ -277,20 +277,20 @@ def _send_message(context: NodeContext, given: SbdArgs) -> bool:
     target, text = given.words[1:3]
     sender = given.values.get("n", context.node)
     target = sender if target == "LOCAL" else target
-    reached = [path for path in given.devices if send(context.stage, context.node, path, target, text, sender)]
+    reached = [path for path in given.devices if send(context.sim, context.node, path, target, text, sender)]
     if text != EXIT and reached:
         context.wait(max(disk.times.msgwait for disk in _require_disks(context, reached)))
     return bool(given.devices) and is_majority(len(reached), len(given.devices))
 
 
 def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDisk]:
-    disks = (resolve_disk_path(context.stage, context.node, path) for path in paths)
-    return (get_disk(context.stage, path) for path in disks if path is not None)
+    disks = (resolve_disk_path(context.sim, context.node, path) for path in paths)
+    return (get_disk(context.sim, path) for path in disks if path is not None)
 
 
 def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:
     """Show the watchdog, or the process that has opened it."""
-    machine, running = context.machine, context.stage.stacks[context.node].sbd
+    machine, running = context.machine, context.sim.stacks[context.node].sbd
     present = has_watchdog(machine)
     context.out(f"\nDiscovered {int(present)} watchdog devices:\n")
     if present:
@@ -305,7 +305,7 @@ def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:
 
 def _test_watchdog(context: NodeContext, given: SbdArgs) -> bool:
     """Open the watchdog without feeding it, so that it resets the machine."""
-    path, running = given.values.get("w", WATCHDOG), context.stage.stacks[context.node].sbd
+    path, running = given.values.get("w", WATCHDOG), context.sim.stacks[context.node].sbd
     seconds = given.get_number("1", _get_watchdog_timeout(context))
     context.out(f"Initializing {path} with a reset countdown of {seconds} seconds ...\n")
     if not has_watchdog(context.machine, path) or running is not None:
@@ -313,7 +313,7 @@ def _test_watchdog(context: NodeContext, given: SbdArgs) -> bool:
         _query_watchdog(context, given)
         return False
     booted = context.machine.booted
-    context.stage.schedule(1000 * seconds, events.WatchdogExpired(booted), context.node)
+    context.sim.schedule(1000 * seconds, events.WatchdogExpired(booted), context.node)
     for left in range(seconds, 0, -1):
         context.out(f"Reset countdown ... {left} seconds\n")
         context.wait(1)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.tools.crmsh.agents import FENCING_PARAMETERS, get_agent, list_agent_names
+from hasim.tools.crm.language.agents import FENCING_PARAMETERS, get_agent, list_agent_names
 
 
 @program("stonith")

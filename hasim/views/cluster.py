@@ -189,7 +189,7 @@ class HostView:
 
 @dataclass(frozen=True, slots=True)
 class ClientView:
-    """The result of a request to the floating address (see `hasim.pacemaker.http_client`) and the nodes that answer."""
+    """The result of a request to the floating address (see `http_client`) and the nodes that answer."""
 
     address: str
     result: str

@@ -9,14 +9,16 @@ from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster import Simulation, World
+from hasim.cluster.daemons import events
+from hasim.cluster.sbd.state import list_sbd_storage
+from hasim.cluster.status import cluster_status
+from hasim.cluster.status.http_client import find_floating_address, request_page
+from hasim.core.failcount import fail_count
+from hasim.core.node import NodeKind
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import MutableCluster, World, cluster_status, events
-from hasim.pacemaker.http_client import find_floating_address, request_page
-from hasim.pacemaker.sbd.state import list_sbd_storage
-from hasim.pacemaker.scheduler.history.failcount import fail_count
-from hasim.pacemaker.scheduler.node import NodeKind
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.roles import Role
 from hasim.views.cluster import (
     FENCE,
     MEMBER_STATES,
@@ -234,10 +236,10 @@ def _collect_client(world: World) -> ClientView | None:
     pending = (event.data for event in (*world.agenda, *world.dormant.values()))
     if next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None) is None:
         return None
-    stage = MutableCluster(world)
-    if not (address := find_floating_address(stage)):
+    sim = Simulation(world)
+    if not (address := find_floating_address(sim)):
         return None
-    response = request_page(stage, address)
+    response = request_page(sim, address)
     return ClientView(address, response.seen, response.servers)
 
 

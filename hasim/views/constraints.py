@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
-from hasim.pacemaker.scheduler.constraint_targets import resolve, resource_sets, set_members
-from hasim.pacemaker.scheduler.ordering.configured import OrderKind, read_order_kind
-from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.tools.crmsh.formatter.clauses import FormatContext, format_rule
+from hasim.core.resource import Clone, Group, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseKind
+from hasim.tools.crm.language.formatter.clauses import FormatContext, format_rule
 from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:

@@ -12,20 +12,21 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.value_parsing import parse_boolean
-from hasim.linux import drbd
+from hasim.cluster import Simulation, World
+from hasim.cluster.corosync.totem import can_communicate, count_links
+from hasim.cluster.corosync.votequorum import count_device_votes
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.controller import get_cluster_option
+from hasim.cluster.daemons.daemon_state import list_peers
+from hasim.cluster.fencing.devices import find_device, plan_next_level
+from hasim.cluster.fencing.operation import HUMAN, can_self_fence
+from hasim.cluster.fencing.state import FenceOperation, FencePhase
+from hasim.cluster.sbd.inquisitor import predict_reset
+from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.cluster.status.cluster_status import ClusterStatus
+from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import SHARED, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
-from hasim.pacemaker import MutableCluster, World, events
-from hasim.pacemaker.cluster_status import ClusterStatus
-from hasim.pacemaker.corosync.totem import can_communicate, count_links
-from hasim.pacemaker.corosync.votequorum import count_device_votes
-from hasim.pacemaker.daemon_state import list_peers
-from hasim.pacemaker.daemons.controller import get_cluster_option
-from hasim.pacemaker.fencing.devices import find_device, plan_next_level
-from hasim.pacemaker.fencing.operation import HUMAN, can_self_fence
-from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
-from hasim.pacemaker.sbd.inquisitor import predict_reset
-from hasim.pacemaker.sbd.watchdog_checks import get_watchdog_timeout
 
 _MIN_FENCE_DELAY: Final = 500
 """Shorter waits (ms) are pauses for a busy device."""
@@ -171,32 +172,32 @@ class Mechanisms:
 
 def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Mechanisms:
     """Read the mechanisms of a world, given each node's status report."""
-    stage = MutableCluster(world)
-    networks = world.network.links[: max((count_links(stage, node) for node in world.nodes), default=0) or None]
+    sim = Simulation(world)
+    networks = world.network.links[: max((count_links(sim, node) for node in world.nodes), default=0) or None]
     pairs = list(combinations((node for node in world.nodes if world.machines[node].power != "off"), 2))
     devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
-    fencing_enabled = next((get_cluster_option(stage, node, "stonith-enabled", "true") for node in reports), "true")
+    fencing_enabled = next((get_cluster_option(sim, node, "stonith-enabled", "true") for node in reports), "true")
     return Mechanisms(
-        votes=dict(_collect_votes(stage)),
+        votes=dict(_collect_votes(sim)),
         quorum_device=next((device.host for device in devices if device), ""),
         links=tuple(frozenset(frozenset(pair) for pair in pairs if not net.is_connected(*pair)) for net in networks),
         unplugged=tuple(network.unplugged for network in networks),
-        membership=dict(_collect_membership_timers(stage)),
-        beliefs=_collect_beliefs(stage, reports),
-        fencing=tuple(_collect_fencing(stage, reports)),
+        membership=dict(_collect_membership_timers(sim)),
+        beliefs=_collect_beliefs(sim, reports),
+        fencing=tuple(_collect_fencing(sim, reports)),
         fencing_enabled=parse_boolean(fencing_enabled) is not False,
-        failures=tuple(_collect_failures(stage, reports)),
-        watchdogs=dict(_collect_watchdogs(stage)),
+        failures=tuple(_collect_failures(sim, reports)),
+        watchdogs=dict(_collect_watchdogs(sim)),
         disks=tuple(_collect_disks(world.storage)),
         mounts=tuple(_collect_mounts(world.storage)),
-        replicas=tuple(_collect_replicas(stage)),
+        replicas=tuple(_collect_replicas(sim)),
         monitors=_collect_monitors(world),
     )
 
 
-def _collect_votes(stage: MutableCluster) -> Iterator[tuple[str, VoteCount]]:
-    for node in stage.nodes:
-        corosync = stage.stacks[node].corosync
+def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
+    for node in sim.nodes:
+        corosync = sim.stacks[node].corosync
         if corosync is None or not corosync.expected:
             continue
         has_majority, rule = 2 * corosync.total > corosync.expected, ""
@@ -204,99 +205,99 @@ def _collect_votes(stage: MutableCluster) -> Iterator[tuple[str, VoteCount]]:
             rule = "two_node" if corosync.two_node else "auto_tie_breaker"
         elif not corosync.quorate and corosync.total >= corosync.quorum:
             rule = "wait_for_all"
-        has_policy = not corosync.quorate and stage.stacks[node].cib is not None
-        policy = get_cluster_option(stage, node, "no-quorum-policy", "stop") if has_policy else ""
+        has_policy = not corosync.quorate and sim.stacks[node].cib is not None
+        policy = get_cluster_option(sim, node, "no-quorum-policy", "stop") if has_policy else ""
         device = count_device_votes(corosync) if corosync.cast else 0
         needed = corosync.expected if rule == "wait_for_all" else corosync.quorum
         yield node, VoteCount(corosync.total, corosync.expected, needed, corosync.quorate, device, rule, policy)
 
 
-def _collect_membership_timers(stage: MutableCluster) -> Iterator[tuple[str, Countdown]]:
-    tokens = {event.node: event.time for event in reversed(stage.list_pending(events.TokenLost))}
-    pending = reversed(stage.list_pending(events.RingFormationDue))
+def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown]]:
+    tokens = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
+    pending = reversed(sim.list_pending(events.RingFormationDue))
     rings = {node: event.time for event in pending if not event.data.announced for node in event.data.group}
     for node, due in rings.items():
-        corosync = stage.stacks[node].corosync
-        if corosync is None or all(can_communicate(stage, node, member) for member in corosync.members):
+        corosync = sim.stacks[node].corosync
+        if corosync is None or all(can_communicate(sim, node, member) for member in corosync.members):
             continue
         if node in tokens and due - tokens[node] < corosync.conf.consensus:
-            yield node, Countdown("token", tokens[node] - stage.time, corosync.conf.token)
+            yield node, Countdown("token", tokens[node] - sim.time, corosync.conf.token)
         else:
-            yield node, Countdown("consensus", due - stage.time, corosync.conf.consensus)
+            yield node, Countdown("consensus", due - sim.time, corosync.conf.consensus)
 
 
-def _collect_beliefs(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
+def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
     # A partition without quorum cannot act on its beliefs, so they only matter if there is no other.
     quorate = {name: report for name, report in reports.items() if report.quorate} or reports
-    observers = {tuple(list_peers(stage, name)): name for name in reversed(list(quorate))}
-    observers |= {tuple(list_peers(stage, name)): name for name, report in quorate.items() if report.dc == name}
+    observers = {tuple(list_peers(sim, name)): name for name in reversed(list(quorate))}
+    observers |= {tuple(list_peers(sim, name)): name for name, report in quorate.items() if report.dc == name}
     beliefs: dict[str, dict[str, str]] = {}
     for members, observer in observers.items():
         report = reports[observer]
-        for node in stage.nodes:
-            if node != observer and node in report.nodes and (node not in members or not stage.machines[node].on):
+        for node in sim.nodes:
+            if node != observer and node in report.nodes and (node not in members or not sim.machines[node].on):
                 beliefs.setdefault(node, {})[observer] = report.nodes[node]
     return beliefs
 
 
-def _collect_fencing(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
+def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
     seen: set[str] = set()
     for node, report in reports.items():
-        fencer, corosync = stage.stacks[node].fencer, stage.stacks[node].corosync
+        fencer, corosync = sim.stacks[node].fencer, sim.stacks[node].corosync
         for operation in fencer.history() if fencer and corosync else ():
             if operation.action == "on" or operation.target in seen:
                 continue
             seen.add(operation.target)
-            if not operation.ended or _is_still_out(stage, operation, report.nodes.get(operation.target, "")):
-                yield _describe_fencing(stage, operation)
+            if not operation.ended or _is_still_out(sim, operation, report.nodes.get(operation.target, "")):
+                yield _describe_fencing(sim, operation)
 
 
-def _is_still_out(stage: MutableCluster, operation: FenceOperation, state: str) -> bool:
+def _is_still_out(sim: Simulation, operation: FenceOperation, state: str) -> bool:
     """Return whether an ended operation still accounts for the state of its target."""
     if operation.phase is FencePhase.FAILED:
         return state == "unclean"
-    if operation.target not in stage.machines or state not in ("offline", "unclean"):
+    if operation.target not in sim.machines or state not in ("offline", "unclean"):
         return False
     # A target that has rejoined and left again is absent for another reason.
-    corosync = stage.stacks[operation.owner].corosync
+    corosync = sim.stacks[operation.owner].corosync
     peer = corosync.seen.get(operation.target) if corosync else None
     return peer is None or peer.joined_at <= operation.completed
 
 
-def _describe_fencing(stage: MutableCluster, operation: FenceOperation) -> FencingView:
-    origin = operation.delegate if operation.delegate in stage.machines else operation.owner
+def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView:
+    origin = operation.delegate if operation.delegate in sim.machines else operation.owner
     if operation.phase is FencePhase.FAILED:
         return FencingView(origin, operation.target, "failed")
     if operation.phase is FencePhase.DONE:
         method = "manual" if operation.delegate == HUMAN else "device" if operation.used else "watchdog"
         device = operation.used[-1] if operation.used else ""
         return FencingView(origin, operation.target, "done", method, device, action=operation.action)
-    return _describe_pending_fencing(stage, operation, origin)
+    return _describe_pending_fencing(sim, operation, origin)
 
 
-def _describe_pending_fencing(stage: MutableCluster, operation: FenceOperation, origin: str) -> FencingView:
+def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin: str) -> FencingView:
     """Describe an operation in progress. One that was just requested is described by the device that it will use."""
     target, is_new = operation.target, operation.phase is FencePhase.QUERYING
-    steps = plan_next_level(stage, operation)[1] if is_new else operation.steps
-    due = {event.data.id: event.time for event in stage.list_pending(events.FenceAgentDue)}
-    due |= {event.data.id: event.time for event in stage.list_pending(events.WatchdogFencingAssumed)}
-    left = due.get(operation.id, stage.time) - stage.time
+    steps = plan_next_level(sim, operation)[1] if is_new else operation.steps
+    due = {event.data.id: event.time for event in sim.list_pending(events.FenceAgentDue)}
+    due |= {event.data.id: event.time for event in sim.list_pending(events.WatchdogFencingAssumed)}
+    left = due.get(operation.id, sim.time) - sim.time
     if not steps:
-        if not can_self_fence(stage, operation.owner, target):
+        if not can_self_fence(sim, operation.owner, target):
             return FencingView(origin, target, "pending")
-        wait = get_watchdog_timeout(stage, operation.owner)
+        wait = get_watchdog_timeout(sim, operation.owner)
         return FencingView(origin, target, "pending", "watchdog", "", Countdown("assumed", left or wait, wait))
     attempt = steps[0][0]
-    if is_new and operation.delay >= 0 and (device := find_device(stage, attempt.peer, attempt.device)):
+    if is_new and operation.delay >= 0 and (device := find_device(sim, attempt.peer, attempt.device)):
         left = operation.delay + device.delay(target, operation.id)
     is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY
-    delay = Countdown("delay", left, stage.time + left - operation.begun) if is_delayed else None
+    delay = Countdown("delay", left, sim.time + left - operation.begun) if is_delayed else None
     return FencingView(attempt.peer, target, "pending", "device", attempt.device, delay)
 
 
-def _collect_failures(stage: MutableCluster, reports: Mapping[str, ClusterStatus]) -> Iterator[FatalFailure]:
+def _collect_failures(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FatalFailure]:
     for node, report in reports.items():
-        controller = stage.stacks[node].controller
+        controller = sim.stacks[node].controller
         for resource, counts in report.failcounts.items():
             history = controller.history.get(resource) if controller and counts.get(node, 0) >= INFINITY else None
             for entry in history.children if history else ():
@@ -304,11 +305,11 @@ def _collect_failures(stage: MutableCluster, reports: Mapping[str, ClusterStatus
                     yield FatalFailure(node, resource, entry.get("operation") or "", entry.get("exit-reason") or "")
 
 
-def _collect_watchdogs(stage: MutableCluster) -> Iterator[tuple[str, WatchdogView]]:
-    for node in stage.nodes:
-        sbd = stage.stacks[node].sbd
-        if reset := predict_reset(stage, node):
-            left = reset[0] - stage.time
+def _collect_watchdogs(sim: Simulation) -> Iterator[tuple[str, WatchdogView]]:
+    for node in sim.nodes:
+        sbd = sim.stacks[node].sbd
+        if reset := predict_reset(sim, node):
+            left = reset[0] - sim.time
             timeout = sbd.timeout if sbd else left
             yield node, WatchdogView(timeout, Countdown("watchdog", left, max(left, timeout)), reset[1])
         elif sbd is not None and sbd.armed:
@@ -342,12 +343,12 @@ def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
             )
 
 
-def _collect_replicas(stage: MutableCluster) -> Iterator[ReplicaView]:
-    for node, machine in stage.machines.items():
+def _collect_replicas(sim: Simulation) -> Iterator[ReplicaView]:
+    for node, machine in sim.machines.items():
         for resource in drbd.list_resources(machine) if machine.on else ():
             replica = drbd.load(machine, resource)
             if replica.role != drbd.DOWN:
-                has_peer = bool(drbd.list_connected_peers(stage, node, resource))
+                has_peer = bool(drbd.list_connected_peers(sim, node, resource))
                 connection = "StandAlone" if replica.alone else "Connected" if has_peer else "Connecting"
                 yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
 

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.http_client import AGENTS
-from hasim.pacemaker.scheduler.remote import is_connection
+from hasim.cluster.status.http_client import AGENTS
+from hasim.core.scheduler.remote import is_connection
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")

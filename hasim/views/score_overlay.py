@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Final
 
 from hasim.cib import INFINITY, Cib
+from hasim.cluster import World
+from hasim.core.resource import Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler import Decision, schedule
+from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.explain.scores import describe_score_cause
 from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker import World
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.resource import Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.views.cluster import Selection
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.constraints import iter_constraints

@@ -6,10 +6,10 @@ from typing import Protocol, TypeAlias
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster import World
+from hasim.cluster.status.cluster_status import get_node_cib, read_status
+from hasim.core.scheduler import Decision, schedule
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import get_node_cib, read_status
-from hasim.pacemaker.scheduler import Decision, schedule
 
 
 class SessionLike(Protocol):

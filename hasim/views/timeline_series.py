@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, translate
-from hasim.session.timeline import ActionMarker, PlacementInterval, Timeline
+from hasim.replay.timeline import ActionMarker, PlacementInterval, Timeline
 
 RECENT_ACTIONS = 12
 """The number of actions that the figure after a step covers."""

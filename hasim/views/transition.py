@@ -7,18 +7,18 @@ from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import Cib
-from hasim.i18n import translate
-from hasim.linux.world import EventRecord
-from hasim.pacemaker import World
-from hasim.pacemaker.records import (
+from hasim.cluster import World
+from hasim.cluster.status.records import (
     FenceResultRecord,
     FenceSuccessRecord,
     OperationResultRecord,
     TransitionEndRecord,
     TransitionRecord,
 )
-from hasim.pacemaker.scheduler import Decision, Transition
-from hasim.pacemaker.scheduler.transition import GraphAction
+from hasim.core.scheduler import Decision, Transition
+from hasim.core.scheduler.transition import GraphAction
+from hasim.i18n import translate
+from hasim.linux.world import EventRecord
 from hasim.session import Session
 from hasim.views.labels import abbreviate_list
 from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language

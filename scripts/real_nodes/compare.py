@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from hasim.pacemaker import World
+from hasim.cluster import World
+from hasim.replay.inputs import parse_input
+from hasim.replay.steps import run_step
 from hasim.session import Session
-from hasim.session.inputs import parse_input
-from hasim.session.steps import run_step
 from scripts.real_nodes.cluster_state import read_cluster_state
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 

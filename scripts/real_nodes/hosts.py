@@ -19,10 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from hasim.cib import Dialect
-from hasim.linux.network import POWER_SWITCH
+from hasim.cluster.fencing.hardware import get_bmc_address
+from hasim.linux.network.state import POWER_SWITCH
 from hasim.linux.power import BOOT_MS
-from hasim.pacemaker.fencing.hardware import get_bmc_address
-from hasim.session.scenarios.config_files import SERVER_STATUS, format_corosync_conf
+from hasim.replay.scenarios.config_files import SERVER_STATUS, format_corosync_conf
 from scripts.real_nodes.switch import PowerOutlets, PowerSwitchServer, listen_in_namespace
 
 HERE = Path(__file__).parent

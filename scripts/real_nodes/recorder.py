@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from hasim.session.scenarios.config_files import TUTORIAL_CONFIG
+from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
 from scripts.real_nodes.cluster_state import WEB, read_cluster_state
 from scripts.real_nodes.hosts import NO_ANSWER, HostOutput, NamespaceHosts
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from hasim.session.scenarios.config_files import TUTORIAL_CONFIG
+from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
 from scripts.real_nodes.hosts import ADDRESSES, GATEWAY
 
 Line = dict[str, Any]

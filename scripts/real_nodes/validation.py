@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from hasim.session.inputs import FaultAction, RunAction, SessionError, SettleAction, parse_input
+from hasim.replay.inputs import FaultAction, RunAction, SessionError, SettleAction, parse_input
 from scripts.real_nodes.hosts import ADDRESSES, FAULTS, FREE
 
 SCENARIOS = ("tutorial", "two-servers")

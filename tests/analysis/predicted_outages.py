@@ -16,7 +16,7 @@ from typing import Any, Final
 
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
-from hasim.pacemaker.service_availability import find_services
+from hasim.cluster.status.service_availability import find_services
 from hasim.session import Session
 
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"
@@ -123,7 +123,7 @@ def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
 
 
 def _list_running(world: Any) -> dict[str, list[str]]:
-    from hasim.pacemaker.cluster_status import find_running
+    from hasim.cluster.status.cluster_status import find_running
 
     return {name: nodes for name, nodes in find_running(world).items() if name in ("vip", "httpd")}
 

@@ -21,14 +21,14 @@ from hasim.analysis.fault_injection import (
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
 from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib
+from hasim.cluster.daemons import events
+from hasim.cluster.settle import LIMIT
+from hasim.cluster.status.records import TransitionRecord
+from hasim.cluster.status.service_availability import ServiceMonitor, ServicePartKind, find_services
+from hasim.cluster.world import Simulation, World
 from hasim.importers import parse_config
-from hasim.pacemaker import events
-from hasim.pacemaker.records import TransitionRecord
-from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind, find_services
-from hasim.pacemaker.settle import LIMIT
-from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import SessionInput
-from hasim.session.steps import run_step
+from hasim.replay.inputs import SessionInput
+from hasim.replay.steps import run_step
 from tests.analysis.configurations import DATA
 
 FENCED_WITHOUT_QUORUM = """\
@@ -136,15 +136,15 @@ def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) 
 
 def test_pending_timer_is_not_a_livelock(world: World) -> None:
     """For example, a resource is retried until its failure expires."""
-    stage, detector = MutableCluster(world), LivelockDetector()
-    stage.schedule(60_000, events.RecheckDue(), "node1")
+    sim, detector = Simulation(world), LivelockDetector()
+    sim.schedule(60_000, events.RecheckDue(), "node1")
     for _ in range(2 * WARMUP_TRANSITIONS):
-        stage.wait(1000)
-        stage.record(TransitionRecord(stage.time, "node1", "", 0, [], Cib.empty()))
-        assert not detector.detect(stage)
-    stage.wait(60_000)
-    stage.record(TransitionRecord(stage.time, "node1", "", 0, [], Cib.empty()))
-    assert detector.detect(stage)
+        sim.wait(1000)
+        sim.record(TransitionRecord(sim.time, "node1", "", 0, [], Cib.empty()))
+        assert not detector.detect(sim)
+    sim.wait(60_000)
+    sim.record(TransitionRecord(sim.time, "node1", "", 0, [], Cib.empty()))
+    assert detector.detect(sim)
 
 
 @pytest.mark.parametrize("text", ["", FENCED_WITHOUT_QUORUM])

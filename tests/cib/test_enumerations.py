@@ -10,9 +10,9 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.schema.enumerations import ENUMERATIONS, list_allowed_values, parse_schema_version
-from hasim.tools.crmsh.schema import SCHEMAS
+from hasim.tools.crm.language.schema import SCHEMAS
 from tests.support import require_program
-from tests.tools.low_level.harness import run
+from tests.tools.pacemaker.harness import run
 
 FOLDER = Path("/usr/share/pacemaker")
 RNG = "{http://relaxng.org/ns/structure/1.0}"

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from hasim.pacemaker import World
-from hasim.session import session
-from hasim.session.inputs import SessionInput
-from hasim.session.steps import Step
+from hasim import session
+from hasim.cluster import World
+from hasim.replay.inputs import SessionInput
+from hasim.replay.steps import Step
 
 _begun: dict[str, World] = {}
 _prepared: dict[str, tuple[Step, ...]] = {}

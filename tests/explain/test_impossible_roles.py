@@ -2,9 +2,9 @@
 
 import pytest
 
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.impossible_roles import find_impossible_roles
 from hasim.importers import parse_config
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
 RESOURCES = """\
 property stonith-enabled=false

@@ -11,10 +11,10 @@ import pytest
 from hypothesis import given
 
 from hasim.cib import Cib, CibError
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.version_policy import VersionPolicy
 from hasim.explain.resource import explain_resource, find_problem_resources
 from hasim.importers.scheduler_forecast import read_timestamp
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.version_policy import VersionPolicy
 from tests.explain.verifier import ExplanationVerifier
 from tests.support import list_recordings, require_program
 from tests.support.cib_strategies import NOW, clusters, make_settings

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.pacemaker.cluster_status import unpack_cached
+from hasim.cluster.status.cluster_status import unpack_cached
 from tests.explain.cib_builders import NOW, build_cluster, build_primitive
 
 EVENING = "location l d rule -inf: date spec hours=18-20"

@@ -7,13 +7,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from hasim.cib import Cib
+from hasim.core.roles import Role
+from hasim.core.scheduler import schedule
+from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.explain.explanation import Explanation
 from hasim.explain.resource import explain_resource
 from hasim.explain.transition_prediction import PredictedResourceRoles, TransitionPrediction
 from hasim.i18n import LANGUAGES
-from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from tests.explain.remedies.oracle import simulate_placement
 
 FIRST_LINE = 420

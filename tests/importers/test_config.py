@@ -14,7 +14,7 @@ from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, ImportNote, parse_config
 from hasim.importers.config import MAX_PRIMITIVES
 from hasim.importers.format_detection import MAX_BYTES
-from hasim.session.scenarios.header_validation import MAX_NODES
+from hasim.replay.scenarios.header_validation import MAX_NODES
 from tests.support import ROOT, list_recordings
 from tests.support.cib_xml import cib, primitive, promotable
 

@@ -10,10 +10,10 @@ import pytest
 from hasim import Session
 from hasim.cib import Cib
 from hasim.cli import main
+from hasim.core.scheduler.history.digest import parameter_digest
 from hasim.importers import ConfigImportError, DifferenceReason, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison
 from hasim.lab.widgets.config_upload import render_import_notes
-from hasim.pacemaker.scheduler.history.digest import parameter_digest
 
 NO_FENCING = {"stonith-enabled": "false", "no-quorum-policy": "ignore"}
 FENCE_DEVICE = (

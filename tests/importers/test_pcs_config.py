@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from hasim.cib import Cib, Element
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.pcs_config import parse_pcs_config
-from hasim.tools.cib_file import MemoryFiles
+from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
 from tests.support.pcs_fuzzer import STARTED, generate_sequence

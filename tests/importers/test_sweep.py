@@ -8,14 +8,14 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib
+from hasim.cluster import World
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n import translate
 from hasim.importers import DifferenceReason, ImportMode, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_until_idle
-from hasim.pacemaker import World
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
-from hasim.session.scenarios.recorded_status import unpack_recorded_status
+from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from scripts.fetch_suite import list_known_cases
 from tests.support.conformance import SUITE, list_cases
 from tests.support.scheduler_oracle import run_simulated

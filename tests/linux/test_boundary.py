@@ -9,9 +9,9 @@ import pytest
 
 from hasim.linux.programs.real_names import REAL_COMMANDS, REAL_OPTIONS
 from hasim.linux.programs.registry import lookup
-from hasim.session.terminal.shell_input import split_commands
+from hasim.replay.terminal.shell_input import split_commands
 from tests.support import require_program
-from tests.support.machines import in_folder, run, stage
+from tests.support.machines import create_simulation, in_folder, run
 
 
 @pytest.mark.parametrize(
@@ -45,18 +45,18 @@ from tests.support.machines import in_folder, run, stage
     ],
 )
 def test_real_command_or_option_is_not_simulated(line: str, subject: str) -> None:
-    result = run(stage(), line)
+    result = run(create_simulation(), line)
     assert (result.stdout, result.stderr, result.exit) == ("", f"not simulated by hasim: {subject}\n", 3)
 
 
 @pytest.mark.parametrize("name", ["pcs", "crm_report", "corosync", "sytemctl", "systemclt", "grepp", "Ls", "psc"])
 def test_uninstalled_or_mistyped_command_is_not_found(name: str) -> None:
-    result = run(stage("2.1"), name)
+    result = run(create_simulation("2.1"), name)
     assert (result.stderr, result.exit) == (f"-bash: {name}: command not found\n", 127)
 
 
 def test_unknown_command_names_both_possibilities() -> None:
-    result = run(stage(), "frobnicate")
+    result = run(create_simulation(), "frobnicate")
     assert result.exit == 127
     assert result.stderr.splitlines() == [
         "-bash: frobnicate: command not found",
@@ -65,11 +65,11 @@ def test_unknown_command_names_both_possibilities() -> None:
 
 
 def test_missing_file_outside_program_directories_is_not_a_gap() -> None:
-    assert run(stage(), "./tcpdump").stderr == "-bash: ./tcpdump: No such file or directory\n"
+    assert run(create_simulation(), "./tcpdump").stderr == "-bash: ./tcpdump: No such file or directory\n"
 
 
 def test_option_that_the_real_program_lacks_is_a_usage_error() -> None:
-    assert run(stage(), "mkdir --parnets a").stderr.startswith("mkdir: unrecognized option '--parnets'\n")
+    assert run(create_simulation(), "mkdir --parnets a").stderr.startswith("mkdir: unrecognized option '--parnets'\n")
 
 
 def test_real_options_are_listed_for_simulated_programs() -> None:
@@ -82,7 +82,7 @@ def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
     text = subprocess.run([require_program(name), "--help"], capture_output=True, text=True, check=True).stdout
     options = set(re.findall(r"(?m)(?:^ +|, )(--[a-z][\w-]*\w|-[A-Za-z])(?![\w-])", text))
     assert len(options) > 1
-    errors = {option: run(stage(), f"{name} {option}").stderr for option in options}
+    errors = {option: run(create_simulation(), f"{name} {option}").stderr for option in options}
     assert [option for option, error in errors.items() if re.search("(invalid|unrecognized) option", error)] == []
 
 
@@ -104,7 +104,7 @@ def test_options_of_gnu_programs_are_never_usage_errors(name: str) -> None:
 )
 def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     assert split_commands(f"# a comment\n{line}\n") == [line]
-    assert hint in run(stage(), line).stderr.splitlines()[-1]
+    assert hint in run(create_simulation(), line).stderr.splitlines()[-1]
 
 
 @pytest.mark.parametrize(
@@ -112,15 +112,15 @@ def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     ["echo '\u201ca\u201d' # \u2013", "cat <<E\n\u201ca\u201d\nE", "# install it", "test 1 = 2 # x", "[ a = b ]"],
 )
 def test_ordinary_line_gets_no_hint(line: str) -> None:
-    assert run(stage(), line).stderr == ""
+    assert run(create_simulation(), line).stderr == ""
 
 
 def test_history_expansion() -> None:
-    bench = stage()
-    run(bench, "echo a b")
-    again = run(bench, "sudo !!")
+    sim = create_simulation()
+    run(sim, "echo a b")
+    again = run(sim, "sudo !!")
     assert (again.stderr, again.stdout) == ("sudo echo a b\n", "a b\n")
-    assert run(bench, "echo !$ '!!' \"!!\" pass!!").stdout == "b !! !! pass!!\n"
+    assert run(sim, "echo !$ '!!' \"!!\" pass!!").stdout == "b !! !! pass!!\n"
 
 
 @pytest.mark.parametrize("opening", ["<<END", "<<-END", "<< 'END'", '<<"END"', "<< \\END"])
@@ -134,13 +134,13 @@ def test_cell_with_unsupported_syntax_is_still_split() -> None:
 
 
 def test_editor_in_a_cell_says_how_to_write_the_file() -> None:
-    bench = in_folder({"old": "text\n"})
-    new, old = run(bench, "sudo nano -w new"), run(bench, "vi +3 old")
+    sim = in_folder({"old": "text\n"})
+    new, old = run(sim, "sudo nano -w new"), run(sim, "vi +3 old")
     assert (new.exit, new.stderr.splitlines()[-1]) == (3, "    %%write node1 /root/work/new")
     assert "That replaces the file. To see it, run: cat /root/work/old" in old.stderr
 
 
 def test_seconds_counts_simulated_time_across_lines() -> None:
-    bench = stage()
-    run(bench, "sleep 50; SECONDS=0; nodes=(a 'b c')")
-    assert run(bench, 'sleep 7; echo $SECONDS "${nodes[1]}"; bash -c "sleep 2; echo \\$SECONDS"').stdout == "7 b c\n2\n"
+    sim = create_simulation()
+    run(sim, "sleep 50; SECONDS=0; nodes=(a 'b c')")
+    assert run(sim, 'sleep 7; echo $SECONDS "${nodes[1]}"; bash -c "sleep 2; echo \\$SECONDS"').stdout == "7 b c\n2\n"

@@ -4,7 +4,7 @@ import pytest
 
 from hasim.host_files import HostFiles
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.cib_file import NoClusterConnection
+from hasim.tools.common.cib_file import NoClusterConnection
 
 
 @pytest.mark.parametrize(

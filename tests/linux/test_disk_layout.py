@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.session.terminal.terminal import Terminal
+from hasim.replay.terminal.terminal import Terminal
 from tests.support.guides import parse_guide, play_guide
 
 CASES = {

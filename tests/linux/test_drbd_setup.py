@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.linux.drbd_config import DrbdConfigError, parse_config
+from hasim.linux.storage.drbd_config import DrbdConfigError, parse_config
 from tests.support.guides import parse_guide, play_guide
 
 HOSTS = "on a.example { address 192.168.0.201:7790; } on b { address ipv4 192.168.0.202:7790; }"

@@ -7,9 +7,9 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.linux.reachability import connect
-from hasim.pacemaker import MutableCluster, World, settle
-from hasim.pacemaker.corosync.totem import find_partitions
+from hasim.cluster import Simulation, World, settle
+from hasim.cluster.corosync.totem import find_partitions
+from hasim.linux.network.reachability import connect
 from tests.support.machines import run
 
 FIREWALLD = "systemctl start firewalld; firewall-cmd"
@@ -22,9 +22,9 @@ def build_world(os: str = "el9", scenario: str = "bare") -> World:
     return Session(scenario, os=os).world
 
 
-def is_open(bench: MutableCluster, port: int = 7789) -> bool:
+def is_open(sim: Simulation, port: int = 7789) -> bool:
     """Return whether node2 can connect to a TCP port of node1."""
-    return connect(bench, "node2", "192.168.0.201", port) == "node1"
+    return connect(sim, "node2", "192.168.0.201", port) == "node1"
 
 
 @pytest.mark.parametrize(
@@ -65,9 +65,9 @@ def is_open(bench: MutableCluster, port: int = 7789) -> bool:
     ],
 )
 def test_rules_decide_on_a_connection(line: str, expected: bool) -> None:
-    bench = MutableCluster(build_world())
-    assert run(bench, f"set -e; systemctl stop firewalld; {line}").exit == 0
-    assert is_open(bench) == expected
+    sim = Simulation(build_world())
+    assert run(sim, f"set -e; systemctl stop firewalld; {line}").exit == 0
+    assert is_open(sim) == expected
 
 
 @pytest.mark.parametrize(
@@ -87,21 +87,21 @@ def test_rules_decide_on_a_connection(line: str, expected: bool) -> None:
     ],
 )
 def test_ufw_rules_survive_a_reboot(line: str, expected: bool) -> None:
-    bench = MutableCluster(build_world("ubuntu"))
-    assert run(bench, f"set -e; {line}").exit == 0
-    assert is_open(bench) == expected
-    run(bench, "reboot")
-    settle(bench)
-    assert is_open(bench) == expected
+    sim = Simulation(build_world("ubuntu"))
+    assert run(sim, f"set -e; {line}").exit == 0
+    assert is_open(sim) == expected
+    run(sim, "reboot")
+    settle(sim)
+    assert is_open(sim) == expected
 
 
 @pytest.mark.parametrize(("save", "expected"), [("true", True), ("service iptables save", False)])
 def test_iptables_rules_survive_a_reboot_only_if_saved(save: str, expected: bool) -> None:
-    bench = MutableCluster(build_world())
-    run(bench, "dnf install -y iptables-services; systemctl disable firewalld; systemctl enable iptables")
-    run(bench, f"iptables -A INPUT -p tcp --dport 7789 -j DROP; {save}; reboot")
-    settle(bench)
-    assert is_open(bench) == expected
+    sim = Simulation(build_world())
+    run(sim, "dnf install -y iptables-services; systemctl disable firewalld; systemctl enable iptables")
+    run(sim, f"iptables -A INPUT -p tcp --dport 7789 -j DROP; {save}; reboot")
+    settle(sim)
+    assert is_open(sim) == expected
 
 
 @pytest.mark.parametrize(
@@ -109,12 +109,12 @@ def test_iptables_rules_survive_a_reboot_only_if_saved(save: str, expected: bool
     [("INPUT -s 192.168.0.202", False), ("OUTPUT -p udp --dport 5405", True)],
 )
 def test_a_drop_rule_splits_the_cluster(rule: str, answers_ping: bool) -> None:
-    bench = MutableCluster(build_world(scenario="two-servers"))
-    run(bench, f"iptables -A {rule} -j DROP")
-    assert find_partitions(bench) == [("node1",), ("node2",)]
-    assert (run(bench, "ping -c1 -W1 node2").exit == 0) == answers_ping
-    run(bench, "iptables -F")
-    assert find_partitions(bench) == [("node1", "node2")]
+    sim = Simulation(build_world(scenario="two-servers"))
+    run(sim, f"iptables -A {rule} -j DROP")
+    assert find_partitions(sim) == [("node1",), ("node2",)]
+    assert (run(sim, "ping -c1 -W1 node2").exit == 0) == answers_ping
+    run(sim, "iptables -F")
+    assert find_partitions(sim) == [("node1", "node2")]
 
 
 @pytest.mark.parametrize(
@@ -135,13 +135,13 @@ def test_a_drop_rule_splits_the_cluster(rule: str, answers_ping: bool) -> None:
     ],
 )
 def test_rejected_rules_change_nothing(line: str, status: int) -> None:
-    bench = MutableCluster(build_world())
-    assert run(bench, line).exit == status
-    assert bench.machines["node1"].chains == build_world().machines["node1"].chains
+    sim = Simulation(build_world())
+    assert run(sim, line).exit == status
+    assert sim.machines["node1"].chains == build_world().machines["node1"].chains
 
 
 def test_list_all_shows_the_runtime_configuration() -> None:
-    bench = MutableCluster(build_world())
-    run(bench, "firewall-cmd --add-service=http --add-port=7789/tcp; firewall-cmd --permanent --add-service=nfs")
-    lines = run(bench, "firewall-cmd --list-all").stdout.splitlines()
+    sim = Simulation(build_world())
+    run(sim, "firewall-cmd --add-service=http --add-port=7789/tcp; firewall-cmd --permanent --add-service=nfs")
+    lines = run(sim, "firewall-cmd --list-all").stdout.splitlines()
     assert {"public (active)", "  services: dhcpv6-client http ssh", "  ports: 7789/tcp"} <= set(lines)

@@ -7,11 +7,11 @@ from functools import cache
 import pytest
 
 from hasim import Session
+from hasim.cluster import Simulation, World, settle
 from hasim.linux.accounts import check_password
 from hasim.linux.machine import PowerState
 from hasim.linux.packages.executables import NO_EFFECT_PROGRAMS
-from hasim.pacemaker import MutableCluster, World, settle
-from tests.support.machines import run, stage
+from tests.support.machines import create_simulation, run
 
 
 @cache
@@ -51,7 +51,7 @@ def build_world() -> World:
     ],
 )
 def test_output(line: str, stdout: str) -> None:
-    result = run(MutableCluster(build_world()), line)
+    result = run(Simulation(build_world()), line)
     assert (result.stdout, result.exit) == (stdout, 0), result.stderr
 
 
@@ -75,15 +75,15 @@ def test_output(line: str, stdout: str) -> None:
     ],
 )
 def test_message(line: str, status: int, message: str) -> None:
-    result = run(MutableCluster(build_world()), line)
+    result = run(Simulation(build_world()), line)
     assert (result.exit, message in result.stderr) == (status, True), result.stderr
 
 
 def test_programs_without_effect_say_so() -> None:
-    benches = [MutableCluster(Session("bare", os=os).world) for os in ("el9", "ubuntu", "sles15")]
+    benches = [Simulation(Session("bare", os=os).world) for os in ("el9", "ubuntu", "sles15")]
     for package, path in ((package, path) for package, paths in NO_EFFECT_PROGRAMS.items() for path in paths):
         name = path.rpartition("/")[2]
-        result = run(next(bench for bench in benches if package in bench.machines["node1"].packages), f"{name} -a x")
+        result = run(next(sim for sim in benches if package in sim.machines["node1"].packages), f"{name} -a x")
         assert (result.exit, result.stderr) == (0, f"hasim: {name} has no effect in this simulation\n")
 
 
@@ -99,16 +99,16 @@ def test_programs_without_effect_say_so() -> None:
     ],
 )
 def test_passwords_are_stored(line: str, accepted: list[str]) -> None:
-    bench = stage()
-    run(bench, f"useradd hacluster; {line}")
-    assert [text for text in "ab" if check_password(bench.machines["node1"], "hacluster", text)] == accepted
+    sim = create_simulation()
+    run(sim, f"useradd hacluster; {line}")
+    assert [text for text in "ab" if check_password(sim.machines["node1"], "hacluster", text)] == accepted
 
 
 def test_only_configured_kernel_parameters_survive_a_reboot() -> None:
-    bench = stage()
-    run(bench, "sysctl -w vm.swappiness=1; echo net.ipv4.ip_forward=1 > /etc/sysctl.d/a.conf; reboot")
-    settle(bench)
-    assert run(bench, "sysctl -n vm.swappiness net.ipv4.ip_forward").stdout == "60\n1\n"
+    sim = create_simulation()
+    run(sim, "sysctl -w vm.swappiness=1; echo net.ipv4.ip_forward=1 > /etc/sysctl.d/a.conf; reboot")
+    settle(sim)
+    assert run(sim, "sysctl -n vm.swappiness net.ipv4.ip_forward").stdout == "60\n1\n"
 
 
 @pytest.mark.parametrize(
@@ -120,9 +120,9 @@ def test_only_configured_kernel_parameters_survive_a_reboot() -> None:
     ],
 )
 def test_sysrq_stops_the_machine(line: str, power: PowerState) -> None:
-    bench = stage()
-    assert run(bench, line).exit == 255
-    assert bench.machines["node1"].power is power
+    sim = create_simulation()
+    assert run(sim, line).exit == 255
+    assert sim.machines["node1"].power is power
 
 
 def test_short_names_of_fully_qualified_nodes_resolve() -> None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.cluster import Simulation
 from hasim.linux.process import find_pids
-from hasim.pacemaker import MutableCluster
-from tests.support.machines import run, stage
+from tests.support.machines import create_simulation, run
 
 STATUS = (
     "ExtendedStatus On\n\n<Location /server-status>\nSetHandler server-status\n\n"
@@ -15,28 +15,28 @@ STATUS = (
 )
 
 
-def started(*, status: bool = True) -> MutableCluster:
+def started(*, status: bool = True) -> Simulation:
     """node1 with a running server, with or without a status page."""
-    bench = stage()
+    sim = create_simulation()
     if status:
-        bench.machines["node1"] = bench.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
-    run(bench, "echo hello > /var/www/html/index.html; systemctl start httpd")
-    return bench
+        sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
+    run(sim, "echo hello > /var/www/html/index.html; systemctl start httpd")
+    return sim
 
 
 def test_the_pid_file_names_the_parent() -> None:
     """/etc/httpd/run is a link to /run/httpd; the parent runs as root, the workers as apache."""
-    bench = started()
-    pid = int(run(bench, "cat /etc/httpd/run/httpd.pid").stdout)
-    table = bench.machines["node1"].processes
+    sim = started()
+    pid = int(run(sim, "cat /etc/httpd/run/httpd.pid").stdout)
+    table = sim.machines["node1"].processes
     assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.list_children(pid)})
 
 
 def test_it_serves_documents_and_says_what_is_missing() -> None:
     """A document, a missing one, a directory without an index."""
-    bench = started()
+    sim = started()
     form = "curl -s -o /dev/null -w '%{http_code} ' http://192.168.0.201"
-    result = run(bench, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
+    result = run(sim, f"curl -s http://127.0.0.1/; {form}/none; rm -f /var/www/html/index.html; {form}/")
     assert "hello\n404 403 " == result.stdout
 
 
@@ -55,35 +55,35 @@ def test_without_the_setting_there_is_no_status_page() -> None:
 
 def test_workers_of_a_killed_parent_keep_the_port() -> None:
     """Started by hand (not by systemd), the orphans serve on and a second server cannot bind."""
-    bench = stage()
-    run(bench, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
-    assert find_pids(bench, "node1", "httpd")
-    assert 0 == run(bench, "curl -s http://127.0.0.1/").exit
-    again = run(bench, "httpd")
+    sim = create_simulation()
+    run(sim, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
+    assert find_pids(sim, "node1", "httpd")
+    assert 0 == run(sim, "curl -s http://127.0.0.1/").exit
+    again = run(sim, "httpd")
     assert 1 == again.exit
     assert "(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80" in again.stderr
-    run(bench, "pkill -f httpd")
-    bench.wait(3000)
-    assert [] == find_pids(bench, "node1", "httpd")
-    assert 7 == run(bench, "curl -s http://127.0.0.1/").exit
+    run(sim, "pkill -f httpd")
+    sim.wait(3000)
+    assert [] == find_pids(sim, "node1", "httpd")
+    assert 7 == run(sim, "curl -s http://127.0.0.1/").exit
 
 
 def test_systemd_kills_what_a_killed_parent_leaves() -> None:
     """KillMode=mixed: the service's whole control group goes."""
-    bench = started()
-    run(bench, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
-    assert [] == find_pids(bench, "node1", "httpd")
-    assert "failed" in run(bench, "systemctl is-active httpd; systemctl status httpd").stdout
+    sim = started()
+    run(sim, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
+    assert [] == find_pids(sim, "node1", "httpd")
+    assert "failed" in run(sim, "systemctl is-active httpd; systemctl status httpd").stdout
 
 
 def test_a_worker_is_replaced() -> None:
     """The parent starts another in place of one that was killed."""
-    bench = started()
-    before = len(find_pids(bench, "node1", "httpd"))
-    run(bench, "kill -9 $(pgrep -u apache httpd | head -1)")
-    assert before - 1 == len(find_pids(bench, "node1", "httpd"))
-    bench.wait(2000)
-    assert before == len(find_pids(bench, "node1", "httpd"))
+    sim = started()
+    before = len(find_pids(sim, "node1", "httpd"))
+    run(sim, "kill -9 $(pgrep -u apache httpd | head -1)")
+    assert before - 1 == len(find_pids(sim, "node1", "httpd"))
+    sim.wait(2000)
+    assert before == len(find_pids(sim, "node1", "httpd"))
 
 
 @pytest.mark.parametrize(
@@ -100,9 +100,9 @@ def test_a_worker_is_replaced() -> None:
 )
 def test_syntax_errors(line: str, complaint: str) -> None:
     """httpd -t names the file and what is wrong with it, and fails."""
-    bench = stage()
-    run(bench, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
-    result = run(bench, "httpd -t")
+    sim = create_simulation()
+    run(sim, f"cat >> /etc/httpd/conf/httpd.conf <<'EOF'\n{line}\nEOF")
+    result = run(sim, "httpd -t")
     assert 1 == result.exit
     assert complaint in result.stderr
     assert "AH00526: Syntax error on line " in result.stderr
@@ -110,22 +110,22 @@ def test_syntax_errors(line: str, complaint: str) -> None:
 
 def test_the_missing_modules_directives_are_unknown() -> None:
     """Order needs mod_access_compat, as in Apache 2.4."""
-    bench = stage()
-    run(bench, "sed -i /access_compat/d /etc/httpd/conf.modules.d/00-base.conf")
-    bench.machines["node1"] = bench.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
-    assert "Invalid command 'Order'" in run(bench, "httpd -t").stderr
+    sim = create_simulation()
+    run(sim, "sed -i /access_compat/d /etc/httpd/conf.modules.d/00-base.conf")
+    sim.machines["node1"] = sim.machines["node1"].with_file("/etc/httpd/conf.d/server-status.conf", STATUS)
+    assert "Invalid command 'Order'" in run(sim, "httpd -t").stderr
 
 
 def test_reload_reads_the_configuration_again() -> None:
     """A graceful restart keeps the parent and changes what it serves."""
-    bench = started()
-    pid = run(bench, "cat /run/httpd/httpd.pid").stdout
-    run(bench, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")
-    run(bench, "echo 'DocumentRoot /var/www/html/other' >> /etc/httpd/conf/httpd.conf; systemctl reload httpd")
-    bench.wait(2000)
+    sim = started()
+    pid = run(sim, "cat /run/httpd/httpd.pid").stdout
+    run(sim, "mkdir /var/www/html/other; echo two > /var/www/html/other/index.html")
+    run(sim, "echo 'DocumentRoot /var/www/html/other' >> /etc/httpd/conf/httpd.conf; systemctl reload httpd")
+    sim.wait(2000)
     assert ("two\n", pid) == (
-        run(bench, "curl -s http://127.0.0.1/").stdout,
-        run(bench, "cat /run/httpd/httpd.pid").stdout,
+        run(sim, "curl -s http://127.0.0.1/").stdout,
+        run(sim, "cat /run/httpd/httpd.pid").stdout,
     )
 
 

@@ -7,7 +7,7 @@ import pytest
 from hasim import Session
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.linux.packages.catalog import get_catalog
-from hasim.session.terminal import PromptMode, Terminal
+from hasim.replay.terminal import PromptMode, Terminal
 
 INSTALL = {"el7": "yum install", "el9": "dnf install", "sles15": "zypper in", "ubuntu": "apt install"}
 

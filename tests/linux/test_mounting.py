@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.linux.mount_table import MountEntry, add_mount, list_mounts
-from hasim.pacemaker import MutableCluster, World
-from hasim.tools.shell_runner import CommandResult, run_line
+from hasim.cluster import Simulation, World
+from hasim.linux.storage.mount_table import MountEntry, add_mount, list_mounts
+from hasim.tools.runtime.shell_runner import CommandResult, run_line
 from tests.support.clusters import after, commit, servers
 from tests.support.storage import BASE, FS, shared_disk
 
@@ -19,12 +19,12 @@ def world() -> World:
 
 def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:
     """A line on node1; then `seconds` pass, and what is mounted is told."""
-    stage = MutableCluster(world)
-    said = run_line(stage, "node1", line)
+    sim = Simulation(world)
+    said = run_line(sim, "node1", line)
     if not seconds:
         return said
-    stage.wait(seconds * 1000)
-    return run_line(stage, "node1", "mount; crm_mon -1f | grep fail-count")
+    sim.wait(seconds * 1000)
+    return run_line(sim, "node1", "mount; crm_mon -1f | grep fail-count")
 
 
 def test_mount_lists(world: World) -> None:
@@ -50,15 +50,15 @@ def test_the_cluster_mounts_again_what_was_unmounted(world: World, what: str) ->
 )
 def test_umount_removes_the_newest_mount_only(world: World, line: str, left: list[str]) -> None:
     """A directory with another mount below it is busy, except for a lazy umount, which takes both."""
-    stage = MutableCluster(world)
+    sim = Simulation(world)
     for mount in (
         MountEntry("/dev/sdc", "/srv", "xfs"),
         MountEntry("/dev/sdd", "/srv/a", "xfs"),
         MountEntry("/dev/sdb1", "/mnt", "xfs"),
     ):
-        stage.machines["node1"] = add_mount(stage.machines["node1"], mount)
-    assert (run_line(stage, "node1", line).exit == 0) == (len(left) < 4)
-    assert left == [f"{one.device} {one.directory}" for one in list_mounts(stage.machines["node1"])]
+        sim.machines["node1"] = add_mount(sim.machines["node1"], mount)
+    assert (run_line(sim, "node1", line).exit == 0) == (len(left) < 4)
+    assert left == [f"{one.device} {one.directory}" for one in list_mounts(sim.machines["node1"])]
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from hasim.pacemaker import MutableCluster, ScheduledEvent, on
+from hasim.cluster import ScheduledEvent, Simulation, on
 from tests.support.clusters import fault, servers, tutorial
 
 seen: list[tuple[int, str]] = []
@@ -20,76 +20,76 @@ class Routine(NamedTuple):
 
 
 @on(Note)
-def note(stage: MutableCluster, event: ScheduledEvent[Note]) -> None:
-    seen.append((stage.time, event.data.word))
+def note(sim: Simulation, event: ScheduledEvent[Note]) -> None:
+    seen.append((sim.time, event.data.word))
 
 
 @on(Routine)
-def routine(stage: MutableCluster, event: ScheduledEvent[Routine]) -> None:
-    seen.append((stage.time, "routine"))
-    stage.schedule_dormant(1000, Routine(), event.node, first=1000)
+def routine(sim: Simulation, event: ScheduledEvent[Routine]) -> None:
+    seen.append((sim.time, "routine"))
+    sim.schedule_dormant(1000, Routine(), event.node, first=1000)
 
 
-def bare_stage() -> MutableCluster:
+def bare_sim() -> Simulation:
     seen.clear()
-    from hasim.session.scenarios import build_initial_world
+    from hasim.replay.scenarios import build_initial_world
 
-    return MutableCluster(build_initial_world({"scenario": "bare"}))
+    return Simulation(build_initial_world({"scenario": "bare"}))
 
 
 def test_events_come_in_order_of_time_then_of_age() -> None:
-    stage = bare_stage()
-    stage.schedule(20, Note(word="c"))
-    stage.schedule(10, Note(word="a"))
-    stage.schedule(10, Note(word="b"))
-    stage.wait(30)
+    sim = bare_sim()
+    sim.schedule(20, Note(word="c"))
+    sim.schedule(10, Note(word="a"))
+    sim.schedule(10, Note(word="b"))
+    sim.wait(30)
     assert seen == [(10, "a"), (10, "b"), (20, "c")]
-    assert stage.time == 30
+    assert sim.time == 30
 
 
 def test_a_cancelled_event_does_not_come() -> None:
-    stage = bare_stage()
-    number = stage.schedule(10, Note(word="a"))
-    stage.cancel(number)
-    stage.wait(30)
+    sim = bare_sim()
+    number = sim.schedule(10, Note(word="a"))
+    sim.cancel(number)
+    sim.wait(30)
     assert seen == []
 
 
 def test_frozen_worlds_keep_their_agenda() -> None:
-    stage = bare_stage()
-    stage.schedule(10, Note(word="a"))
-    world = stage.freeze()
-    MutableCluster(world).wait(30)
-    MutableCluster(world).wait(30)
+    sim = bare_sim()
+    sim.schedule(10, Note(word="a"))
+    world = sim.freeze()
+    Simulation(world).wait(30)
+    Simulation(world).wait(30)
     assert seen == [(10, "a"), (10, "a")]
 
 
 def test_a_routine_sleeps_until_its_machine_changes_and_keeps_its_beat() -> None:
-    stage = bare_stage()
-    stage.schedule_dormant(1000, Routine(), "node1", first=1000)
-    stage.wait(3_600_000)
+    sim = bare_sim()
+    sim.schedule_dormant(1000, Routine(), "node1", first=1000)
+    sim.wait(3_600_000)
     assert seen == []
-    stage.wait(300)
-    stage.machines["node1"] = stage.machines["node1"].with_file("/tmp/x", "")
-    stage.wait(2000)
+    sim.wait(300)
+    sim.machines["node1"] = sim.machines["node1"].with_file("/tmp/x", "")
+    sim.wait(2000)
     assert seen == [(3_601_000, "routine")]
 
 
 def test_another_machines_change_wakes_only_wide_routines() -> None:
-    stage = bare_stage()
-    stage.schedule_dormant(1000, Routine(), "node1", first=1000)
-    stage.machines["node2"] = stage.machines["node2"].with_file("/tmp/x", "")
-    stage.wait(5000)
+    sim = bare_sim()
+    sim.schedule_dormant(1000, Routine(), "node1", first=1000)
+    sim.machines["node2"] = sim.machines["node2"].with_file("/tmp/x", "")
+    sim.wait(5000)
     assert seen == []
-    stage.schedule_dormant(1000, Note(word="wide"), "node1", first=1000, wide=True)
-    stage.machines["node2"] = replace(stage.machines["node2"], gateway="10.0.0.1")
-    stage.wait(1000)
+    sim.schedule_dormant(1000, Note(word="wide"), "node1", first=1000, wide=True)
+    sim.machines["node2"] = replace(sim.machines["node2"], gateway="10.0.0.1")
+    sim.wait(1000)
     assert [word for _, word in seen] == ["wide"]
 
 
 def test_a_sleeping_monitor_does_what_an_awake_one_would() -> None:
     """The same inputs after a long idle time, whether the monitors slept through it or were roused all the time."""
-    slept, awake = MutableCluster(tutorial()), MutableCluster(tutorial())
+    slept, awake = Simulation(tutorial()), Simulation(tutorial())
     slept.wait(600_000)
     for _ in range(600):
         awake.wake_dormant()
@@ -100,7 +100,7 @@ def test_a_sleeping_monitor_does_what_an_awake_one_would() -> None:
     }
 
 
-def _as_asleep(slept: MutableCluster, awake: MutableCluster, name: str) -> object:
+def _as_asleep(slept: Simulation, awake: Simulation, name: str) -> object:
     """The same state but for what only counts the turns of monitors."""
     executor = slept.stacks[name].executor
     assert executor is not None
@@ -115,8 +115,8 @@ def _as_asleep(slept: MutableCluster, awake: MutableCluster, name: str) -> objec
 def test_the_same_inputs_give_the_same_world() -> None:
     worlds = []
     for _ in range(2):
-        stage = MutableCluster(servers())
-        fault("power-off", node="node2")(stage)
-        stage.wait(60_000)
-        worlds.append(stage.freeze())
+        sim = Simulation(servers())
+        fault("power-off", node="node2")(sim)
+        sim.wait(60_000)
+        worlds.append(sim.freeze())
     assert worlds[0] == worlds[1]

@@ -11,7 +11,7 @@ from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
 from tests.support import require_program
 from tests.support.digest_file import DigestFile
-from tests.support.machines import output, run, stage
+from tests.support.machines import create_simulation, output, run
 
 FILES = {
     "hosts": "127.0.0.1 localhost\n192.168.0.201 node1\n192.168.0.202 node2\n",
@@ -171,55 +171,55 @@ def test_a_broken_line_is_refused_in_bashs_words(line: str, message: str) -> Non
 
 def test_an_unknown_command_is_127() -> None:
     """bash's text for a name that is in no directory of PATH."""
-    result = run(stage(), "nosuchthing --help")
+    result = run(create_simulation(), "nosuchthing --help")
     assert ("-bash: nosuchthing: command not found", 127) == (result.stderr.splitlines()[0], result.exit)
 
 
 def test_cwd_and_variables_last_from_line_to_line() -> None:
     """One login shell a node: the next line goes on where the last ended; the other node is apart."""
-    bench = stage()
-    run(bench, "cd /etc; greeting=hello; export greeting; f() { echo f-$1; }; alias la='ls -a'")
-    result = run(bench, "pwd; echo $greeting; sh -c 'echo $greeting'; f 1; alias la")
+    sim = create_simulation()
+    run(sim, "cd /etc; greeting=hello; export greeting; f() { echo f-$1; }; alias la='ls -a'")
+    result = run(sim, "pwd; echo $greeting; sh -c 'echo $greeting'; f 1; alias la")
     assert "/etc\nhello\nhello\nf-1\nalias la='ls -a'\n" == result.stdout
-    assert "/root\n\n" == run(bench, "pwd; echo $greeting", "node2").stdout
+    assert "/root\n\n" == run(sim, "pwd; echo $greeting", "node2").stdout
 
 
 def test_the_last_status_is_kept() -> None:
     """$? on the next line is the last line's exit status."""
-    bench = stage()
-    run(bench, "false")
-    assert "1\n" == run(bench, "echo $?").stdout
+    sim = create_simulation()
+    run(sim, "false")
+    assert "1\n" == run(sim, "echo $?").stdout
 
 
 def test_commands_in_the_background_are_refused() -> None:
     """What is not modelled is said to be so, with status 3."""
-    result = run(stage(), "sleep 10 &")
+    result = run(create_simulation(), "sleep 10 &")
     assert 3 == result.exit
     assert "background" in result.stderr
 
 
 def test_a_loop_without_end_is_stopped() -> None:
     """A loop ends as if it had been interrupted."""
-    assert 130 == run(stage(), "while true; do :; done").exit
+    assert 130 == run(create_simulation(), "while true; do :; done").exit
 
 
 def test_a_node_that_is_off_answers_nothing() -> None:
     """ssh's words and status."""
     from hasim.linux.power import power_off
 
-    bench = stage()
-    power_off(bench, "node1")
-    result = run(bench, "ls")
+    sim = create_simulation()
+    power_off(sim, "node1")
+    result = run(sim, "ls")
     assert ("ssh: connect to host node1 port 22: No route to host\n", 255) == (result.stderr, result.exit)
 
 
 def test_a_script_with_a_first_line_runs() -> None:
     """A text file with the x bit runs in a shell of its own; without it permission is denied."""
-    bench = stage()
-    run(bench, "cat > s.sh <<'EOF'\n#!/bin/bash\necho $0 got $1 of $#; cd /\nexit 5\nEOF")
-    assert 126 == run(bench, "./s.sh a b").exit
-    run(bench, "chmod +x s.sh")
-    result = run(bench, "./s.sh a b; echo $? $PWD")
+    sim = create_simulation()
+    run(sim, "cat > s.sh <<'EOF'\n#!/bin/bash\necho $0 got $1 of $#; cd /\nexit 5\nEOF")
+    assert 126 == run(sim, "./s.sh a b").exit
+    run(sim, "chmod +x s.sh")
+    result = run(sim, "./s.sh a b; echo $? $PWD")
     assert "./s.sh got a of 2\n5 /root\n" == result.stdout
 
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS
 

@@ -6,28 +6,28 @@ from dataclasses import replace
 
 import pytest
 
+from hasim.cluster import Simulation
 from hasim.linux.machine import PowerState
 from hasim.linux.power import BOOT_MS, power_off, power_on
 from hasim.linux.process import find_pids, kill, spawn
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import parse_time_span
-from hasim.pacemaker import MutableCluster
-from tests.support.machines import run, stage
+from tests.support.machines import create_simulation, run
 
 
-def write_unit(bench: MutableCluster, name: str, service: str, head: str = "") -> None:
+def write_unit(sim: Simulation, name: str, service: str, head: str = "") -> None:
     """Write a unit that runs a program of the base system for ever."""
     text = (
         f"[Unit]\nDescription=The {name} service\n{head}\n[Service]\n{service}\n[Install]\nWantedBy=multi-user.target\n"
     )
-    machine = bench.machines["node1"].with_file(f"/etc/systemd/system/{name}.service", text)
+    machine = sim.machines["node1"].with_file(f"/etc/systemd/system/{name}.service", text)
     entry = replace(machine.files.get_entry("/usr/sbin/sshd"))
-    bench.machines["node1"] = replace(machine, files=machine.files.put(f"/usr/sbin/{name}", entry))
+    sim.machines["node1"] = replace(machine, files=machine.files.put(f"/usr/sbin/{name}", entry))
 
 
-def get_states(bench: MutableCluster, *names: str) -> list[str]:
+def get_states(sim: Simulation, *names: str) -> list[str]:
     """The ActiveState of units."""
-    return [systemd.get_state(bench.machines["node1"], f"{name}.service").active for name in names]
+    return [systemd.get_state(sim.machines["node1"], f"{name}.service").active for name in names]
 
 
 @pytest.mark.parametrize(
@@ -49,65 +49,65 @@ def test_time_spans(text: str, milliseconds: int | None) -> None:
 
 def test_starting_pulls_in_what_is_required() -> None:
     """Requires and After: the required unit is started first; stopping it stops the other first."""
-    bench = stage()
-    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
-    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(bench, "systemctl start high")
-    low, high = (find_pids(bench, "node1", name)[0] for name in ("low", "high"))
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low")
+    write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    run(sim, "systemctl start high")
+    low, high = (find_pids(sim, "node1", name)[0] for name in ("low", "high"))
     assert low < high
-    run(bench, "systemctl stop low")
-    assert ["inactive", "inactive"] == get_states(bench, "low", "high")
+    run(sim, "systemctl stop low")
+    assert ["inactive", "inactive"] == get_states(sim, "low", "high")
 
 
 def test_a_crash_of_what_is_required_stops_nothing() -> None:
     """Requires passes on explicit stops only; BindsTo passes on every end."""
-    bench = stage()
-    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
-    write_unit(bench, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
-    write_unit(bench, "bound", "ExecStart=/usr/sbin/bound", "BindsTo=low.service\nAfter=low.service")
-    run(bench, "systemctl start loose bound; pkill -9 -x low")
-    assert ["failed", "active", "inactive"] == get_states(bench, "low", "loose", "bound")
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low")
+    write_unit(sim, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
+    write_unit(sim, "bound", "ExecStart=/usr/sbin/bound", "BindsTo=low.service\nAfter=low.service")
+    run(sim, "systemctl start loose bound; pkill -9 -x low")
+    assert ["failed", "active", "inactive"] == get_states(sim, "low", "loose", "bound")
 
 
 def test_starting_an_active_unit_starts_what_it_lost() -> None:
     """A start job pulls in the required units even where the unit itself is active already."""
-    bench = stage()
-    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
-    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(bench, "systemctl start high; pkill -9 -x low; systemctl start high")
-    assert ["active", "active"] == get_states(bench, "low", "high")
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low")
+    write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    run(sim, "systemctl start high; pkill -9 -x low; systemctl start high")
+    assert ["active", "active"] == get_states(sim, "low", "high")
 
 
 def test_restart_on_failure_waits_and_starts_again() -> None:
     """Restart=on-failure with RestartSec=70: after SIGKILL the unit is back 70 s later, and those that require it are
     restarted with it; after a clean stop it stays down."""
-    bench = stage()
-    write_unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
-    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
-    run(bench, "systemctl start high")
-    first = find_pids(bench, "node1", "high")
-    kill(bench, "node1", find_pids(bench, "node1", "low")[0], 9)
-    assert "auto-restart" == systemd.get_state(bench.machines["node1"], "low.service").sub
-    assert not systemd.is_busy(bench, "node1")
-    bench.wait(69_900)
-    assert [] == find_pids(bench, "node1", "low")
-    bench.wait(200)
-    assert ["active", "active"] == get_states(bench, "low", "high")
-    assert first != find_pids(bench, "node1", "high")
-    run(bench, "systemctl stop low")
-    bench.wait(200_000)
-    assert ["inactive"] == get_states(bench, "low")
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
+    write_unit(sim, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    run(sim, "systemctl start high")
+    first = find_pids(sim, "node1", "high")
+    kill(sim, "node1", find_pids(sim, "node1", "low")[0], 9)
+    assert "auto-restart" == systemd.get_state(sim.machines["node1"], "low.service").sub
+    assert not systemd.is_busy(sim, "node1")
+    sim.wait(69_900)
+    assert [] == find_pids(sim, "node1", "low")
+    sim.wait(200)
+    assert ["active", "active"] == get_states(sim, "low", "high")
+    assert first != find_pids(sim, "node1", "high")
+    run(sim, "systemctl stop low")
+    sim.wait(200_000)
+    assert ["inactive"] == get_states(sim, "low")
 
 
 def test_restart_without_a_pause() -> None:
     """RestartSec=0 is no pause, not the 100 ms without the setting."""
-    bench = stage()
-    write_unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
-    run(bench, "systemctl start low")
-    first = find_pids(bench, "node1", "low")
-    kill(bench, "node1", first[0], 9)
-    bench.wait(0)
-    assert find_pids(bench, "node1", "low") not in ([], first)
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
+    run(sim, "systemctl start low")
+    first = find_pids(sim, "node1", "low")
+    kill(sim, "node1", first[0], 9)
+    sim.wait(0)
+    assert find_pids(sim, "node1", "low") not in ([], first)
 
 
 @pytest.mark.parametrize(
@@ -126,95 +126,95 @@ def test_what_is_left_after_a_stop_that_takes_too_long(
 ) -> None:
     """systemd.kill(5), for a main process and its child that ignore SIGTERM."""
     monkeypatch.setattr("hasim.linux.process.GRACEFUL", {"low", "child"})
-    bench = stage()
-    write_unit(bench, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
-    run(bench, "systemctl start low")
-    main = find_pids(bench, "node1", "low")[0]
-    spawn(bench, "node1", "child", parent=main)
-    run(bench, "systemctl stop low")
-    assert left == [name for name in ("low", "child") if find_pids(bench, "node1", name)]
-    assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(bench, "low")
+    sim = create_simulation()
+    write_unit(sim, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
+    run(sim, "systemctl start low")
+    main = find_pids(sim, "node1", "low")[0]
+    spawn(sim, "node1", "child", parent=main)
+    run(sim, "systemctl stop low")
+    assert left == [name for name in ("low", "child") if find_pids(sim, "node1", name)]
+    assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(sim, "low")
 
 
 def test_commands_around_a_service() -> None:
     """ExecStartPost and ExecStopPost are run, the latter after a failure too; a oneshot unit is stopped by ExecStop."""
-    bench = stage()
+    sim = create_simulation()
     log = "\n".join(
         f"{key}=/bin/sh -c 'echo {key} >> /tmp/log'" for key in ("ExecStartPost", "ExecStop", "ExecStopPost")
     )
-    write_unit(bench, "low", f"ExecStart=/usr/sbin/low\n{log}")
-    write_unit(bench, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
-    assert "ExecStartPost\nExecStopPost\n" == run(bench, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
-    told = run(bench, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
+    write_unit(sim, "low", f"ExecStart=/usr/sbin/low\n{log}")
+    write_unit(sim, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
+    assert "ExecStartPost\nExecStopPost\n" == run(sim, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
+    told = run(sim, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
     assert "ExecStartPost\nExecStop\nExecStopPost\n" == told
 
 
 def test_a_unit_that_always_fails_is_given_up() -> None:
     """Five starts in ten seconds are the limit."""
-    bench = stage()
-    write_unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
-    run(bench, "systemctl start broken")
-    bench.wait(30_000)
-    state = systemd.get_state(bench.machines["node1"], "broken.service")
+    sim = create_simulation()
+    write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
+    run(sim, "systemctl start broken")
+    sim.wait(30_000)
+    state = systemd.get_state(sim.machines["node1"], "broken.service")
     assert ("failed", "start-limit-hit") == (state.active, state.result)
 
 
 @pytest.mark.parametrize(("settings", "starts"), [("Burst=2", 2), ("Burst=7\nStartLimitIntervalSec=1min", 7)])
 def test_another_limit_of_starts(settings: str, starts: int) -> None:
-    bench = stage()
-    write_unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
-    run(bench, "systemctl start broken")
-    bench.wait(30_000)
-    assert f"{starts}\n" == run(bench, "journalctl -u broken | grep -c Starting").stdout
+    sim = create_simulation()
+    write_unit(sim, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
+    run(sim, "systemctl start broken")
+    sim.wait(30_000)
+    assert f"{starts}\n" == run(sim, "journalctl -u broken | grep -c Starting").stdout
 
 
 def test_an_edit_counts_after_daemon_reload() -> None:
     """The manager keeps what it has read of a unit in use until it is told to read again."""
-    bench = stage()
-    write_unit(bench, "svc", "ExecStart=/usr/sbin/svc")
-    run(bench, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service")
-    assert "changed on disk" in run(bench, "systemctl restart svc").stderr
-    assert "The svc service" in run(bench, "systemctl status svc").stdout
-    run(bench, "systemctl daemon-reload")
-    assert "Edited" in run(bench, "systemctl status svc").stdout
+    sim = create_simulation()
+    write_unit(sim, "svc", "ExecStart=/usr/sbin/svc")
+    run(sim, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service")
+    assert "changed on disk" in run(sim, "systemctl restart svc").stderr
+    assert "The svc service" in run(sim, "systemctl status svc").stdout
+    run(sim, "systemctl daemon-reload")
+    assert "Edited" in run(sim, "systemctl status svc").stdout
 
 
 def test_etc_comes_before_usr_lib() -> None:
     """A copy in /etc/systemd/system overrides the vendor's unit; a drop-in adds to it."""
-    bench = stage()
+    sim = create_simulation()
     run(
-        bench,
+        sim,
         "cp -p /usr/lib/systemd/system/httpd.service /etc/systemd/system/; mkdir /etc/systemd/system/httpd.service.d",
     )
-    run(bench, "echo '[Service]' > /etc/systemd/system/httpd.service.d/x.conf; systemctl daemon-reload")
-    loaded = systemd.get_unit_file(bench.machines["node1"], "httpd.service")
+    run(sim, "echo '[Service]' > /etc/systemd/system/httpd.service.d/x.conf; systemctl daemon-reload")
+    loaded = systemd.get_unit_file(sim.machines["node1"], "httpd.service")
     assert loaded is not None
     assert ("/etc/systemd/system/httpd.service", 1) == (loaded.path, len(loaded.drop_ins))
 
 
 def test_links_are_named_unless_quiet() -> None:
     """`systemctl enable` and `disable` say which links they made and removed; with -q they say nothing."""
-    bench = stage()
-    write_unit(bench, "my_svc", "ExecStart=/usr/sbin/my_svc")
-    assert "symlink" in run(bench, "systemctl enable my_svc").stderr
-    assert not run(bench, "systemctl disable -q my_svc; systemctl enable --quiet my_svc").stderr
-    assert "enabled\n" == run(bench, "systemctl is-enabled my_svc").stdout
+    sim = create_simulation()
+    write_unit(sim, "my_svc", "ExecStart=/usr/sbin/my_svc")
+    assert "symlink" in run(sim, "systemctl enable my_svc").stderr
+    assert not run(sim, "systemctl disable -q my_svc; systemctl enable --quiet my_svc").stderr
+    assert "enabled\n" == run(sim, "systemctl is-enabled my_svc").stdout
 
 
 def test_only_enabled_units_come_back_after_a_boot() -> None:
     """The boot starts what multi-user.target wants; /run is empty but for the directories of packages."""
-    bench = stage()
-    write_unit(bench, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
-    write_unit(bench, "no_svc", "ExecStart=/usr/sbin/no_svc")
-    run(bench, "systemctl start yes_svc no_svc; systemctl enable yes_svc; touch /run/left; modprobe softdog")
-    power_off(bench, "node1")
-    assert PowerState.OFF is bench.machines["node1"].power
-    power_on(bench, "node1")
-    bench.wait(BOOT_MS - 1)
-    assert 255 == run(bench, "true").exit
-    bench.wait(2000)
-    assert ["active", "inactive", "active"] == get_states(bench, "yes_svc", "no_svc", "sshd")
-    machine = bench.machines["node1"]
+    sim = create_simulation()
+    write_unit(sim, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
+    write_unit(sim, "no_svc", "ExecStart=/usr/sbin/no_svc")
+    run(sim, "systemctl start yes_svc no_svc; systemctl enable yes_svc; touch /run/left; modprobe softdog")
+    power_off(sim, "node1")
+    assert PowerState.OFF is sim.machines["node1"].power
+    power_on(sim, "node1")
+    sim.wait(BOOT_MS - 1)
+    assert 255 == run(sim, "true").exit
+    sim.wait(2000)
+    assert ["active", "inactive", "active"] == get_states(sim, "yes_svc", "no_svc", "sshd")
+    machine = sim.machines["node1"]
     assert (False, True, frozenset()) == (
         machine.files.exists("/run/left"),
         machine.files.is_dir("/run/httpd"),
@@ -224,12 +224,12 @@ def test_only_enabled_units_come_back_after_a_boot() -> None:
 
 def test_reboot_stops_units_in_order_and_boots() -> None:
     """The connection is lost, and the machine is back with its enabled units."""
-    bench = stage()
-    result = run(bench, "reboot")
-    bench.wait(60_000)
+    sim = create_simulation()
+    result = run(sim, "reboot")
+    sim.wait(60_000)
     assert "reboot" in result.stderr or result.exit in (0, 255)
-    assert bench.machines["node1"].on
-    assert ["active"] == get_states(bench, "sshd")
+    assert sim.machines["node1"].on
+    assert ["active"] == get_states(sim, "sshd")
 
 
 @pytest.mark.parametrize(
@@ -249,15 +249,15 @@ def test_reboot_stops_units_in_order_and_boots() -> None:
 )
 def test_unknown_units(dialect: str, line: str, stderr: str, status: int) -> None:
     """Before the packages are installed the unit does not exist."""
-    result = run(stage(dialect), line)
+    result = run(create_simulation(dialect), line)
     assert (stderr, status) == (result.stderr, result.exit)
 
 
 def test_questions_about_units() -> None:
     """is-active and is-enabled print a word and answer with their status."""
-    bench = stage()
+    sim = create_simulation()
     result = run(
-        bench,
+        sim,
         "systemctl is-active sshd; echo $?; systemctl is-active httpd; echo $?; systemctl is-enabled httpd; echo $?",
     )
     assert "active\n0\ninactive\n3\ndisabled\n1\n" == result.stdout
@@ -265,24 +265,24 @@ def test_questions_about_units() -> None:
 
 def test_httpd_failing_to_start_is_told() -> None:
     """A broken configuration fails the start job; the journal has the server's own words."""
-    bench = stage()
-    run(bench, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
-    result = run(bench, "systemctl start httpd")
+    sim = create_simulation()
+    run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
+    result = run(sim, "systemctl start httpd")
     assert 1 == result.exit
     assert "Job for httpd.service failed because the control process exited with error code." in result.stderr
-    assert "Invalid command 'Nonsense'" in run(bench, "systemctl status httpd; journalctl -u httpd").stdout
+    assert "Invalid command 'Nonsense'" in run(sim, "systemctl status httpd; journalctl -u httpd").stdout
 
 
 def test_a_start_that_ends_at_once_fails_once() -> None:
     """The journal tells one exit, and the status is that of the process."""
-    bench = stage()
-    run(bench, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
+    sim = create_simulation()
+    run(sim, "echo Nonsense on >> /etc/httpd/conf/httpd.conf")
     unit_text = "[Service]\nType=notify\nRestart=on-failure\nRestartSec=70\nExecStart=/usr/sbin/httpd -DFOREGROUND\n"
-    bench.machines["node1"] = bench.machines["node1"].with_file("/etc/systemd/system/web.service", unit_text)
-    assert 1 == run(bench, "systemctl start web").exit
-    told = run(bench, "journalctl -u web | grep -c 'Main process exited'").stdout
+    sim.machines["node1"] = sim.machines["node1"].with_file("/etc/systemd/system/web.service", unit_text)
+    assert 1 == run(sim, "systemctl start web").exit
+    told = run(sim, "journalctl -u web | grep -c 'Main process exited'").stdout
     assert ("1\n", "auto-restart", 1) == (
         told,
-        systemd.get_state(bench.machines["node1"], "web.service").sub,
-        systemd.get_state(bench.machines["node1"], "web.service").status,
+        systemd.get_state(sim.machines["node1"], "web.service").sub,
+        systemd.get_state(sim.machines["node1"], "web.service").status,
     )

@@ -7,8 +7,8 @@ from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
 
 from hasim import Session
+from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message
-from hasim.pacemaker.faults import FAULTS
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_timelines
 from tests.plotting.inspection import find_defects, read_texts

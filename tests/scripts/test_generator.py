@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from hasim.replay.inputs import parse_input
+from hasim.replay.steps import run_step
 from hasim.session import Session
-from hasim.session.inputs import parse_input
-from hasim.session.steps import run_step
 from scripts.real_nodes.compare import read_state
 from scripts.real_nodes.session_generator import generate_session
 from tests.support import generate_seeds

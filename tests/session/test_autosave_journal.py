@@ -11,8 +11,9 @@ from hypothesis import strategies as st
 
 from hasim.cli import main
 from hasim.host_files import HostStorage
-from hasim.session import Session, SessionError, autosave_journal, storage
-from hasim.session.autosave_journal import AutosaveJournal, BranchLog, JournalConflictError, SavedState
+from hasim.replay import autosave_journal, storage
+from hasim.replay.autosave_journal import AutosaveJournal, BranchLog, JournalConflictError, SavedState
+from hasim.session import Session, SessionError
 
 
 def capture_state(session: Session) -> SavedState:

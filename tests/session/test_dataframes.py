@@ -1,7 +1,7 @@
 """DataFrames have the same columns and types with and without rows."""
 
+from hasim.replay.dataframes import build_frame
 from hasim.session import Session
-from hasim.session.dataframes import build_frame
 
 DTYPES = {"time": float, "node": str, "count": "int64", "active": bool}
 

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 import pytest
 
 from hasim.cib import Cib
-from hasim.pacemaker.agents.stub import get_pid_file
+from hasim.cluster.agents.stub import get_pid_file
+from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.session import Session
-from hasim.session.scenarios.host_requirements import HostRequirements
 from tests.support.cib_xml import cib, nvpairs, primitive, promotable
 
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.session.inputs import (
+from hasim.replay.inputs import (
     FaultAction,
     RunAction,
     SessionError,

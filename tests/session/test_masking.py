@@ -17,8 +17,8 @@ from hasim.cli import main
 from hasim.importers import parse_config
 from hasim.importers.scheduler_forecast import forecast_transition, simulate_startup
 from hasim.linux.accounts import mask_password
-from hasim.session.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib
-from hasim.session.share_link import decode_link
+from hasim.replay.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib
+from hasim.replay.share_link import decode_link
 from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive
 

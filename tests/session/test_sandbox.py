@@ -2,7 +2,7 @@
 
 from hasim import Session
 from hasim.analysis import OutageSearch
-from hasim.session.sandbox import Sandbox, simulate
+from hasim.replay.sandbox import Sandbox, simulate
 
 
 def test_apply_stops_at_failed_command() -> None:

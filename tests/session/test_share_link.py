@@ -12,8 +12,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.cli import main
+from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, encode_link, is_link
 from hasim.session import Session
-from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, encode_link, is_link
 
 
 def build_session() -> Session:

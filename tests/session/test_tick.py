@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from hasim.session import Session, steps
+from hasim.replay import steps
+from hasim.session import Session
 
 
 @pytest.mark.parametrize(

@@ -6,10 +6,10 @@ from importlib.resources import files
 import pytest
 
 from hasim import Session
-from hasim.pacemaker.http_client import find_client_outages
+from hasim.cluster.status.http_client import find_client_outages
+from hasim.replay.inputs import parse_session_file
+from hasim.replay.verbs import read_resources
 from hasim.session import SessionError, VerbError
-from hasim.session.inputs import parse_session_file
-from hasim.session.verbs import read_resources
 
 CONFIG = """
 primitive app ocf:pacemaker:Dummy op monitor interval=5

@@ -5,13 +5,14 @@ from collections.abc import Sequence
 from itertools import combinations
 from typing import Any
 
+from hasim.cluster import World
+from hasim.cluster.status import records
+from hasim.cluster.status.cluster_status import find_running, read_statuses
 from hasim.i18n import LANGUAGES
 from hasim.lab import kernel
-from hasim.linux.drbd import SplitBrainRecord
-from hasim.pacemaker import World, records
-from hasim.pacemaker.cluster_status import find_running, read_statuses
+from hasim.linux.storage.drbd import SplitBrainRecord
+from hasim.replay.steps import Step
 from hasim.session import Session
-from hasim.session.steps import Step
 from hasim.views.animation import ClusterAnimation, build_animation
 from hasim.views.animation.captions import Caption
 from hasim.views.animation.headline import compose_headline

@@ -15,7 +15,7 @@ from hypothesis import HealthCheck, Verbosity, settings
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.digest import parameter_digest
 
 MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
 """Overrides the number of examples per property."""

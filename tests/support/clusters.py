@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Dialect
+from hasim.cluster import Simulation, World, apply_fault, settle
+from hasim.cluster.live_cluster import LiveCluster
 from hasim.linux.process import find_pids, kill
-from hasim.pacemaker import MutableCluster, World, apply_fault, settle
-from hasim.pacemaker.live_cluster import LiveCluster
-from hasim.session.scenarios import build_initial_world
-from hasim.tools import shell_runner
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.load import load
+from hasim.replay.scenarios import build_initial_world
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.load import load
+from hasim.tools.runtime import shell_runner
 
-Deed = Callable[[MutableCluster], object]
+Deed = Callable[[Simulation], object]
 PID_FILE = "/etc/httpd/run/httpd.pid"
 CONF = "/etc/corosync/corosync.conf"
 assert shell_runner, "units run commands, which the shell provides"
@@ -32,19 +32,19 @@ def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
 def after(world: World, *interventions: Deed, settled: bool = True) -> World:
     """Apply each input in turn, settling after each, and return the world."""
     for step in interventions:
-        stage = MutableCluster(world)
-        step(stage)
+        sim = Simulation(world)
+        step(sim)
         if settled:
-            assert settle(stage)
-        world = stage.freeze()
+            assert settle(sim)
+        world = sim.freeze()
     return world
 
 
 def kill_httpd(node: str) -> Deed:
     """Kill the web server's main process."""
 
-    def intervention(stage: MutableCluster) -> None:
-        kill(stage, node, int(stage.machines[node].files.read(PID_FILE)), 9)
+    def intervention(sim: Simulation) -> None:
+        kill(sim, node, int(sim.machines[node].files.read(PID_FILE)), 9)
 
     return intervention
 
@@ -52,28 +52,28 @@ def kill_httpd(node: str) -> Deed:
 def kill_daemon(node: str, name: str) -> Deed:
     """Kill a daemon."""
 
-    def intervention(stage: MutableCluster) -> None:
-        for pid in find_pids(stage, node, name):
-            kill(stage, node, pid, 9)
+    def intervention(sim: Simulation) -> None:
+        for pid in find_pids(sim, node, name):
+            kill(sim, node, pid, 9)
 
     return intervention
 
 
 def fault(name: str, **where: object) -> Deed:
     """Return an input that injects a fault."""
-    return lambda stage: apply_fault(stage, name, where)
+    return lambda sim: apply_fault(sim, name, where)
 
 
 def wait(seconds: float) -> Deed:
     """Let time pass."""
-    return lambda stage: stage.wait(int(seconds * 1000))
+    return lambda sim: sim.wait(int(seconds * 1000))
 
 
 def commit(text: str, node: str = "node1") -> Deed:
     """Commit statements of the configure language in one go."""
 
-    def intervention(stage: MutableCluster) -> None:
-        access = LiveCluster(stage, node)
+    def intervention(sim: Simulation) -> None:
+        access = LiveCluster(sim, node)
         draft = DraftCib(access.query())
         assert load(draft, text), [message.text for message in draft.messages]
         access.replace(draft.cib)
@@ -84,9 +84,9 @@ def commit(text: str, node: str = "node1") -> Deed:
 def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
     """Edit a file."""
 
-    def intervention(stage: MutableCluster) -> None:
-        machine = stage.machines[node]
-        stage.machines[node] = machine.with_file(path, edit(machine.files.read(path)), now=stage.now)
+    def intervention(sim: Simulation) -> None:
+        machine = sim.machines[node]
+        sim.machines[node] = machine.with_file(path, edit(machine.files.read(path)), now=sim.now)
 
     return intervention
 
@@ -94,8 +94,8 @@ def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
 def cleanup(resource: str, node: str) -> Deed:
     """Return the request that ``crm_resource --cleanup`` sends."""
 
-    def intervention(stage: MutableCluster) -> None:
-        access = LiveCluster(stage, "node1")
+    def intervention(sim: Simulation) -> None:
+        access = LiveCluster(sim, "node1")
         access.clear_failures(resource, node)
         access.delete_history(resource, node)
 

@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler import Decision
+from hasim.core.scheduler import Decision
 from hasim.views.session_protocol import find_scheduler_input
 from tests.support.sample_sessions import is_supported, recorded
 

@@ -14,8 +14,8 @@ from pathlib import Path, PurePath
 
 from hasim.cib import Cib, Unsupported
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.cib_file import CibFile, MemoryFiles
-from hasim.tools.crm import crm
+from hasim.tools.common.cib_file import CibFile, MemoryFiles
+from hasim.tools.crm.main import crm
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.scheduler import unpack_cluster
-from hasim.pacemaker.scheduler.model import Group, WorkingSet
+from hasim.core.scheduler import unpack_cluster
+from hasim.core.scheduler.model import Group, WorkingSet
 from tests.support.cib_strategies import NOW
 from tests.support.scheduler_oracle import SimulateOutput
 

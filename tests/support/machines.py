@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from hasim.pacemaker import MutableCluster, World
-from hasim.session.scenarios import build_initial_world
-from hasim.tools.shell_runner import CommandResult, run_line
+from hasim.cluster import Simulation, World
+from hasim.replay.scenarios import build_initial_world
+from hasim.tools.runtime.shell_runner import CommandResult, run_line
 
 
 @cache
@@ -18,25 +18,25 @@ def bare_world(dialect: str = "1.1") -> World:
     )
 
 
-def stage(dialect: str = "1.1") -> MutableCluster:
+def create_simulation(dialect: str = "1.1") -> Simulation:
     """Return a mutable copy of the bare world."""
-    return MutableCluster(bare_world(dialect))
+    return Simulation(bare_world(dialect))
 
 
-def run(bench: MutableCluster, line: str, node: str = "node1") -> CommandResult:
+def run(sim: Simulation, line: str, node: str = "node1") -> CommandResult:
     """Run a line on a node."""
-    return run_line(bench, node, line)
+    return run_line(sim, node, line)
 
 
-def in_folder(files: dict[str, str]) -> MutableCluster:
+def in_folder(files: dict[str, str]) -> Simulation:
     """Return a mutable world in which node1's working directory contains only these files."""
-    bench = stage()
-    machine = bench.machines["node1"]
+    sim = create_simulation()
+    machine = sim.machines["node1"]
     machine = replace(machine, files=machine.files.mkdir("/root/work"))
     for name, text in files.items():
         machine = machine.with_file(f"/root/work/{name}", text)
-    bench.machines["node1"] = replace(machine, shell=replace(machine.shell, cwd="/root/work"))
-    return bench
+    sim.machines["node1"] = replace(machine, shell=replace(machine.shell, cwd="/root/work"))
+    return sim
 
 
 def output(line: str, files: dict[str, str] | None = None) -> tuple[str, int]:

@@ -17,7 +17,7 @@ import pytest
 from hasim.cib import Cib, Element
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import MemoryFiles, NoClusterConnection
+from hasim.tools.common.cib_file import MemoryFiles, NoClusterConnection
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 

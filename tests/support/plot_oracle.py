@@ -10,9 +10,9 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim import Session
+from hasim.cluster import Simulation
 from hasim.lab import kernel
-from hasim.pacemaker import MutableCluster
-from hasim.tools.shell_runner import run_line
+from hasim.tools.runtime.shell_runner import run_line
 
 
 def read_failcounts(ax: Axes) -> dict[str, str]:
@@ -25,14 +25,14 @@ def read_failcounts(ax: Axes) -> dict[str, str]:
 
 def query_failcounts(session: Session) -> dict[str, str]:
     """Run ``crm_failcount`` for each resource on each node; for a node that cannot answer, on a quorate peer."""
-    stage = MutableCluster(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
+    sim = Simulation(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
     members = [node for node in sorted(session.nodes) if session.view(node) is not None]
     members.sort(key=lambda node: not session.view(node).quorate)
     counts = {}
     for resource in session.timeline().primitives if members else ():
         for node in session.machines:
             result = run_line(
-                stage, node if node in members else members[0], f"crm_failcount -GQ -r {resource} -N {node}"
+                sim, node if node in members else members[0], f"crm_failcount -GQ -r {resource} -N {node}"
             )
             assert result.exit == 0, result
             if not result.stderr and result.stdout != "0\n":

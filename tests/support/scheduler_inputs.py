@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
+from hasim.core.scheduler.placement.assign_all import assign_all, prepare
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
 
 NOW = 1_700_000_000
 """The scheduling time, in epoch seconds."""

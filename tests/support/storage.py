@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from hasim.cluster import Simulation
 from hasim.linux.programs.storage.filesystems import format_device
-from hasim.pacemaker import MutableCluster
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"
 
 
-def shared_disk(stage: MutableCluster) -> None:
+def shared_disk(sim: Simulation) -> None:
     """Make a file system on the disk that all machines share."""
-    format_device(stage, stage.nodes[0], "/dev/sdb1", "xfs")
+    format_device(sim, sim.nodes[0], "/dev/sdb1", "xfs")

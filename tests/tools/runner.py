@@ -12,9 +12,9 @@ from pathlib import PurePath, PurePosixPath
 from hasim.cib import CibError, parse_xml
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import CibFile, MemoryFiles
-from tests.tools.low_level.tool_differences import ToolOutcome
-from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib
+from hasim.tools.common.cib_file import CibFile, MemoryFiles
+from tests.tools.pacemaker.tool_differences import ToolOutcome
+from tests.tools.pacemaker.tool_sequences import PATCH, cib, other_cib
 
 FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
 HOME = PurePosixPath("/root")

@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Cib, Element
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import format_ctime
-from hasim.tools.cib_file import CibFile, MemoryFiles, bump_version
+from hasim.tools.common.cib_file import CibFile, MemoryFiles, bump_version
 
 TEXT = (
     '<cib admin_epoch="1" epoch="5" num_updates="7"><configuration><crm_config/><nodes/><resources/><constraints/>'

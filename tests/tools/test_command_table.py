@@ -7,8 +7,8 @@ import subprocess
 
 import pytest
 
-from hasim.tools.tool_spec import ParserStyle
-from hasim.tools.tool_spec_registry import list_tools
+from hasim.tools.common.tool_spec import ParserStyle
+from hasim.tools.common.tool_spec_registry import list_tools
 from tests.support import require_program
 
 

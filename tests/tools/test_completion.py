@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
+from hasim.tools.common.tool_spec_registry import get_tool, list_tools
 from hasim.tools.completion import NodeCompletionSource, complete, get_help_at
-from hasim.tools.tool_spec_registry import get_tool, list_tools
 
 
 @pytest.fixture(scope="module")

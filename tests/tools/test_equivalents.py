@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib, Dialect
-from hasim.tools.cib_file import CibFile
+from hasim.tools.common.cib_file import CibFile
 from hasim.tools.equivalents import (
     CommandLanguage,
     is_equivalent_config,
@@ -18,8 +18,8 @@ from hasim.tools.equivalents import (
     translate_runtime_command,
 )
 from tests.support import generate_seeds, oracle_cache, require_program
-from tests.tools.low_level.config_change_fuzzer import BASE, drawn_change
-from tests.tools.low_level.harness import run
+from tests.tools.pacemaker.config_change_fuzzer import BASE, drawn_change
+from tests.tools.pacemaker.harness import run
 
 OURS = tuple(CommandLanguage)
 

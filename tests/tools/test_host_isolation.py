@@ -61,10 +61,10 @@ def test_no_module_can_reach_the_host() -> None:
 SCRIPT = r"""
 import sys
 from hasim.i18n.catalog import load_catalog
-from hasim.pacemaker import MutableCluster, settle
-from hasim.session.scenarios import build_initial_world
+from hasim.cluster import Simulation, settle
+from hasim.replay.scenarios import build_initial_world
 from hasim.linux.programs import registry
-from hasim.tools.shell_runner import run_line, write_file
+from hasim.tools.runtime.shell_runner import run_line, write_file
 from hasim.linux.time_formats import get_timezone
 
 get_timezone("Asia/Tokyo")
@@ -92,7 +92,7 @@ def watch(event, arguments):
 
 sys.addaudithook(watch)
 header = {"scenario": "tutorial", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}
-stage = MutableCluster(build_initial_world(header))
+sim = Simulation(build_initial_world(header))
 LINES = [
     "echo escaped > /tmp/hasim-escaped; cat /tmp/hasim-escaped",
     "python3 -c 'open(\"/tmp/hasim-escaped\", \"w\")'; perl -e 1; curl http://127.0.0.1/; wget -q http://192.168.0.1/",
@@ -106,11 +106,11 @@ LINES = [
 ]
 for line in LINES:
     try:
-        run_line(stage, "node1", line)
+        run_line(sim, "node1", line)
     except ImportError:
         pass
-write_file(stage, "node1", "/tmp/hasim-written", "text")
-settle(stage)
+write_file(sim, "node1", "/tmp/hasim-written", "text")
+settle(sim)
 print(seen)
 """
 

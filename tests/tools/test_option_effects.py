@@ -14,11 +14,11 @@ from docs.generators.option_specs import (
     find_unread_pcs_options,
     list_option_summaries,
 )
+from hasim.cluster import Simulation, World, settle
 from hasim.linux.os_profile import PROFILES
-from hasim.linux.tty import FollowRequest, Tty
-from hasim.pacemaker import MutableCluster, World, settle
-from hasim.session.scenarios import build_initial_world
-from hasim.tools.shell_runner import render_live_output, run_line
+from hasim.linux.shell.tty import FollowRequest, Tty
+from hasim.replay.scenarios import build_initial_world
+from hasim.tools.runtime.shell_runner import render_live_output, run_line
 from tests.support.clusters import tutorial
 from tests.support.machines import bare_world
 
@@ -40,18 +40,18 @@ PREPARE = "cd /root/work; ln -s a.txt link; chmod 600 a.txt; sleep 100; touch b.
 @cache
 def world() -> World:
     """Return the tutorial's cluster, with some files to work on."""
-    stage = MutableCluster(tutorial(timezone="Asia/Tokyo"))
-    run_line(stage, "node1", "mkdir -p /root/work/sub")
-    machine = stage.machines["node1"]
+    sim = Simulation(tutorial(timezone="Asia/Tokyo"))
+    run_line(sim, "node1", "mkdir -p /root/work/sub")
+    machine = sim.machines["node1"]
     for name, text in FILES.items():
         machine = machine.with_file(f"/root/work/{name}", text)
-    stage.machines["node1"] = machine
-    run_line(stage, "node1", PREPARE)
-    run_line(stage, "node1", "killall -9 httpd")
-    settle(stage)
-    run_line(stage, "node2", "reboot")
-    settle(stage)
-    return stage.freeze()
+    sim.machines["node1"] = machine
+    run_line(sim, "node1", PREPARE)
+    run_line(sim, "node1", "killall -9 httpd")
+    settle(sim)
+    run_line(sim, "node2", "reboot")
+    settle(sim)
+    return sim.freeze()
 
 
 @cache
@@ -66,15 +66,15 @@ def outcome(line: str) -> object:
         first, line = build_initial_world({"scenario": "bare", "os": prefix}), rest
     else:
         first = bare_world() if line.startswith("bare:") else world()
-    stage = MutableCluster(first)
+    sim = Simulation(first)
     tty = Tty() if line.startswith("tty:") else None
-    result = run_line(stage, "node1", line.removeprefix("bare:").removeprefix("tty:"), tty)
+    result = run_line(sim, "node1", line.removeprefix("bare:").removeprefix("tty:"), tty)
     if tty and tty.wait and isinstance(tty.wait.request, FollowRequest):
-        return render_live_output(stage.freeze(), tty.wait)
-    ended = stage.time
-    stage.run_until(ended + A_WHILE)
+        return render_live_output(sim.freeze(), tty.wait)
+    ended = sim.time
+    sim.run_until(ended + A_WHILE)
     shell = first.machines["node1"].shell
-    machines = {name: replace(machine, shell=shell) for name, machine in stage.machines.items()}
+    machines = {name: replace(machine, shell=shell) for name, machine in sim.machines.items()}
     return result, machines, ended
 
 
@@ -201,31 +201,31 @@ def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
 )
 def test_unsupported_features_are_rejected(line: str) -> None:
     """The error names the feature, the exit status is 3, and nothing changes."""
-    result = run_line(MutableCluster(world()), "node1", line)
+    result = run_line(Simulation(world()), "node1", line)
     assert (result.stdout, result.exit) == ("", 3)
     assert "not simulated by hasim" in result.stderr
 
 
 def test_journalctl_time_range() -> None:
     """--since and --until accept the common time formats."""
-    stage = MutableCluster(world())
-    full = run_line(stage, "node1", "journalctl").stdout.splitlines()
+    sim = Simulation(world())
+    full = run_line(sim, "node1", "journalctl").stdout.splitlines()
     first, last = full[0][7:15], full[-1][7:15]
-    assert run_line(stage, "node1", f"journalctl --since {first} --until {last}").stdout.splitlines() == full
-    assert run_line(stage, "node1", "journalctl -S yesterday -U tomorrow").stdout.splitlines() == full
-    assert run_line(stage, "node1", "journalctl -S @0").stdout.splitlines() == full
+    assert run_line(sim, "node1", f"journalctl --since {first} --until {last}").stdout.splitlines() == full
+    assert run_line(sim, "node1", "journalctl -S yesterday -U tomorrow").stdout.splitlines() == full
+    assert run_line(sim, "node1", "journalctl -S @0").stdout.splitlines() == full
     before = [line for line in full if line[7:15] < last]
-    partial = run_line(stage, "node1", f'journalctl -U "$(date +%F) {before[-1][7:15]}"').stdout.splitlines()
+    partial = run_line(sim, "node1", f'journalctl -U "$(date +%F) {before[-1][7:15]}"').stdout.splitlines()
     assert partial == before
-    assert run_line(stage, "node1", "journalctl -S 'last week'").stderr == "Failed to parse timestamp: last week\n"
+    assert run_line(sim, "node1", "journalctl -S 'last week'").stderr == "Failed to parse timestamp: last week\n"
 
 
 def test_timeout_does_not_pretend_to_have_ended_a_command() -> None:
-    stage = MutableCluster(world())
-    assert run_line(stage, "node1", "timeout 5 sleep 2").exit == 0
-    assert run_line(stage, "node1", "timeout 5 sleep 8").exit == 3
+    sim = Simulation(world())
+    assert run_line(sim, "node1", "timeout 5 sleep 2").exit == 0
+    assert run_line(sim, "node1", "timeout 5 sleep 8").exit == 3
 
 
 def test_invalid_xml_is_not_an_internal_error() -> None:
-    result = run_line(MutableCluster(world()), "node1", "crm_simulate -R -x a.txt")
+    result = run_line(Simulation(world()), "node1", "crm_simulate -R -x a.txt")
     assert (result.exit, result.stderr[:30]) == (78, "crm_simulate: XML is not well-")

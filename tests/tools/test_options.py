@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.linux.programs.options import OptionError
-from hasim.tools.options import Option, OptionArity, UsageError, parse_args
+from hasim.tools.common.options import Option, OptionArity, UsageError, parse_args
 
 OPTIONS = (
     Option("all", "A", "all"),

@@ -8,13 +8,13 @@ import subprocess
 
 import pytest
 
-from hasim.pacemaker import MutableCluster
+from hasim.cluster import Simulation
+from hasim.tools.common.tool_spec_registry import TOOL_MODULES
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.pcs.command_registry import find_command, list_next_words
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.shell_runner import CommandResult, run_line
-from hasim.tools.tool_spec_registry import TOOL_MODULES
+from hasim.tools.runtime.shell_runner import CommandResult, run_line
 from tests.support import require_program
 from tests.support.clusters import tutorial
 
@@ -56,7 +56,7 @@ for module in pkgutil.iter_modules(routing.__path__):
 
 
 def run(line: str, dialect: str = "2.1") -> CommandResult:
-    return run_line(MutableCluster(tutorial(dialect=dialect)), "node1", line)
+    return run_line(Simulation(tutorial(dialect=dialect)), "node1", line)
 
 
 def run_real(*command: str) -> str:

@@ -4,8 +4,8 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.pacemaker.scheduler import unpack_cluster
-from hasim.pacemaker.scheduler.roles import Role
+from hasim.core.roles import Role
+from hasim.core.scheduler import unpack_cluster
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster_builder import build_cluster_view

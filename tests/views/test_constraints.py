@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.cib import INFINITY, Cib
-from hasim.pacemaker.scheduler.constraint_targets import resolve
+from hasim.core.scheduler.constraint_targets import resolve
 from hasim.views.constraints import build_constraint_graph
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
 from tests.support.sample_sessions import RECORDED

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from hasim.pacemaker import records
+from hasim.cluster.status import records
 from hasim.session import Session
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster_builder import build_cluster_view

@@ -20,13 +20,13 @@ from hasim.analysis.outage_search import OutageSearch
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
 from hasim.cib.timestamp import read_timestamp
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.status.service_availability import ServiceMonitor, ServicePartKind, find_stopped_ids
+from hasim.cluster.world import World
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
-from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.service_availability import ServiceMonitor, ServicePartKind, find_stopped_ids
-from hasim.pacemaker.world import World
-from hasim.session.inputs import SessionInput, WaitAction
-from hasim.session.steps import Step, run_step
+from hasim.replay.inputs import SessionInput, WaitAction
+from hasim.replay.steps import Step, run_step
 
 PHASES: Final = (0.0, 0.618, 0.236, 0.854, 0.472)
 """Fractions of the longest monitor interval. Multiples of the golden ratio also cover shorter intervals evenly."""

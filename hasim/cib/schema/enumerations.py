@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Element
+from hasim.cib.document import Cib
 
 SchemaVersion = tuple[int, int]
 _NEWEST = (99, 0)
@@ -105,3 +106,8 @@ def find_invalid_values(root: Element, version: SchemaVersion | None) -> Iterato
             if value is not None and value.strip() not in list_allowed_values(element.tag, name, version):
                 tag = element.tag
                 yield f"element {tag}: Relax-NG validity error : Invalid attribute {name} for element {tag}"
+
+
+def has_legacy_schema(cib: Cib) -> bool:
+    """Return whether a CIB has a schema of Pacemaker 1.1."""
+    return parse_schema_version(cib.root.get("validate-with") or "") < (3, 0)

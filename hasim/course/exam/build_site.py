@@ -9,8 +9,8 @@ from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return
 from hasim.course.tutorial_inputs import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 RECOVERY_SECONDS = 16
 """The time to detect and recover a failure with a 10-second monitor interval."""

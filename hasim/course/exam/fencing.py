@@ -7,14 +7,14 @@ from itertools import permutations
 
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
+from hasim.cluster.primitive_lookup import list_primitives, read_parameters
+from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.course import predicates
 from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.i18n import Message
-from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.primitive_lookup import list_primitives, read_parameters
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 CONFIGURATION = """\
 property stonith-enabled=false no-quorum-policy=ignore

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.course import predicates
 from hasim.course.exam import variants
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.session import Session
 
 MAX_DOWNTIME = 5.5

@@ -8,12 +8,12 @@ from hashlib import blake2b
 from typing import Final, TypeVar
 
 from hasim.cib import Cib
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Inputs, TaskGoal
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
-from hasim.pacemaker.cluster_status import get_current_cib
-from hasim.pacemaker.primitive_lookup import list_primitives
 from hasim.session import Session
 
 T = TypeVar("T")

@@ -6,8 +6,8 @@ from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, Ta
 from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash
 from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 STATUS_CONF: Final = "/etc/httpd/conf.d/server-status.conf"
 PARTIAL_CONFIG: Final = """\

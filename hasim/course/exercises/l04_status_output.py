@@ -2,12 +2,12 @@
 
 from typing import Final
 
+from hasim.cluster.status.records import MonitorFailureRecord
 from hasim.course.predicates import get_roles
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import kill_httpd
 from hasim.i18n import Message
-from hasim.pacemaker.records import MonitorFailureRecord
 from hasim.session import Session
 
 

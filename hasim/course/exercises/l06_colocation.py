@@ -8,8 +8,8 @@ from hasim.course.predicates import get_location, list_constraints, list_locatio
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 DNS_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore

@@ -3,6 +3,7 @@
 from typing import Final
 
 from hasim.cib import INFINITY
+from hasim.cluster.status.records import FailCountRecord
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import (
     get_fail_count,
@@ -17,9 +18,8 @@ from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import get_peer, kill_httpd
 from hasim.i18n import Message
-from hasim.pacemaker.records import FailCountRecord
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 HOUR: Final = 3600
 RECHECK: Final = 16 * 60

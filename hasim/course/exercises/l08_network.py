@@ -9,8 +9,8 @@ from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import get_peer
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 GATEWAY: Final = "192.168.0.1"
 GATEWAY_DOWN: Final = {"fault": "host-down", "host": GATEWAY}

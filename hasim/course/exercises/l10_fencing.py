@@ -2,15 +2,15 @@
 
 from typing import Final
 
+from hasim.cluster.status.records import ClientRecord
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_cib, get_cluster_option, get_location, get_site_node, has_event
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import get_peer
 from hasim.i18n import Message
-from hasim.pacemaker.records import ClientRecord
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 CUT: Final = {"fault": "cut", "between": ["node1", "node2"]}
 SWITCH: Final = "192.168.0.250"

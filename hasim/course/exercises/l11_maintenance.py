@@ -2,12 +2,12 @@
 
 from typing import Final
 
+from hasim.cluster.status.records import ClientRecord, FailCountRecord
 from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
-from hasim.pacemaker.records import ClientRecord, FailCountRecord
 from hasim.session import Session
 
 MAX_DOWNTIME: Final = 2.5

@@ -2,14 +2,14 @@
 
 from typing import Final
 
+from hasim.cluster.status.records import OperationRecord, OperationStartRecord
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_roles, get_view, list_constraints
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
-from hasim.pacemaker.records import OperationRecord, OperationStartRecord
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 CREATE_DATA_DIRS: Final = "mkdir -p /var/lib/pgsql/data /var/lib/pgsql/tmp; echo 15 > /var/lib/pgsql/data/PG_VERSION"
 LOCK: Final = "/var/lib/pgsql/tmp/PGSQL.lock"

@@ -8,8 +8,8 @@ from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import get_peer, kill_httpd
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 SET_FINITE_STICKINESS: Final = (
     {"at": "node1", "run": "crm configure rsc_defaults resource-stickiness=100"},

@@ -14,8 +14,8 @@ from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.importers import parse_config
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 ERP: Final = """\
 node 1: alpha

@@ -6,8 +6,8 @@ from hasim.course import predicates
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.tutorial_inputs import NODES, kill_httpd
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 SITE_UP: Final = TaskGoal(
     Message("all resources of the website are running on one node"),

@@ -7,8 +7,8 @@ from hasim.course.predicates import find_element, get_cib, get_cluster_option, g
 from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 FENCING: Final = """\
 property stonith-enabled=true

@@ -7,8 +7,8 @@ from hasim.course.predicates import get_cluster_option, get_location, list_locat
 from hasim.course.question import ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 NODES: Final = ("node1", "node2", "node3")
 CLUSTER: Final = """\

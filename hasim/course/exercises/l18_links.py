@@ -8,8 +8,8 @@ from hasim.course.question import NOWHERE, ClusterQuestion
 from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 CLUSTER: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore

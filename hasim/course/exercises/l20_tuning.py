@@ -7,8 +7,8 @@ from hasim.cib.value_parsing import is_true
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import find_element, get_site_node
 from hasim.i18n import Message
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 MAX_OUTAGE: Final = 20
 MIN_INTERVAL: Final = 10

@@ -2,13 +2,13 @@
 
 from typing import Final
 
+from hasim.cluster.status.records import MonitorFailureRecord
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import has_event
 from hasim.course.tutorial_inputs import NODES, get_peer
 from hasim.i18n import Message
-from hasim.pacemaker.records import MonitorFailureRecord
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
-from hasim.session.sandbox import simulate
 
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"

@@ -11,12 +11,12 @@ from hasim.analysis import OutageSearch
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
 from hasim.cib import Element
-from hasim.pacemaker.cluster_status import find_running, get_current_cib
-from hasim.pacemaker.service_availability import Service, find_services
-from hasim.pacemaker.world import World
+from hasim.cluster.status.cluster_status import find_running, get_current_cib
+from hasim.cluster.status.service_availability import Service, find_services
+from hasim.cluster.world import World
+from hasim.replay.inputs import HOST_FAULTS, FaultAction, RunAction
+from hasim.replay.steps import Step
 from hasim.session import Session
-from hasim.session.inputs import HOST_FAULTS, FaultAction, RunAction
-from hasim.session.steps import Step
 
 ANSWER_KEY: Final = "answer"
 """The session header key that stores the injected faults."""

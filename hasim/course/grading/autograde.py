@@ -11,10 +11,10 @@ from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult, TaskExercise
 from hasim.course.registry import add_exercises
 from hasim.i18n import translate
+from hasim.replay.autosave_journal import drop_partial_line
+from hasim.replay.inputs import SessionInput, SettleAction, WaitAction, format_session_file, parse_session_file
+from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
-from hasim.session.autosave_journal import drop_partial_line
-from hasim.session.inputs import SessionInput, SettleAction, WaitAction, format_session_file, parse_session_file
-from hasim.session.steps import Step
 
 MAX_INPUTS = 5_000
 """Longer sessions are rejected without replaying them."""

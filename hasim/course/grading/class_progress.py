@@ -9,8 +9,8 @@ from typing import Any
 
 from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.i18n import translate
-from hasim.session.autosave_journal import parse_journal
-from hasim.session.inputs import SessionError
+from hasim.replay.autosave_journal import parse_journal
+from hasim.replay.inputs import SessionError
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """In terminal columns."""

@@ -6,6 +6,14 @@ from collections.abc import Callable, Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.constraints import Colocation
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Group, Primitive, Resource
+from hasim.core.roles import Requires, Role
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.actions.action import Action
+from hasim.core.scheduler.history.mark_active import is_on_several
+from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import blame_attribute, blame_unknown_attribute, find_unknown_attribute
@@ -13,14 +21,6 @@ from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.constraints import Colocation
-from hasim.pacemaker.scheduler.history.mark_active import is_on_several
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
-from hasim.pacemaker.scheduler.roles import Requires, Role
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 
 
 class BlockerSearch:

@@ -10,16 +10,16 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import format_score, parse_score
 from hasim.cib.status import HistoryEntry
+from hasim.cluster.agents.storage_prerequisites import read_prerequisites
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
+from hasim.core.scores import ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.reason_text import NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
-from hasim.pacemaker.agents.storage_prerequisites import read_prerequisites
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.node_criteria import failures
-from hasim.pacemaker.scheduler.resource import Primitive, Resource
-from hasim.pacemaker.scheduler.scores import ScoreCause
-from hasim.pacemaker.scheduler.working_set import FailedOperation, WorkingSet
 
 _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("then", "first")}
 """The attributes of a constraint that name the resource and the one that it follows."""

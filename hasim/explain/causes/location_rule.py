@@ -8,16 +8,16 @@ from functools import partial
 
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
+from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES, PING_AGENTS, iter_tested_attributes
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.what_if import CibEdit
-from hasim.pacemaker.agents.node_attributes import BUILT_IN_ATTRIBUTES, PING_AGENTS, iter_tested_attributes
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.resource_attributes import parameters
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 def blame_attribute(

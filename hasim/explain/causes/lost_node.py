@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from hasim.cib import Cib
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.unclean_nodes import can_fence
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.unclean_nodes import can_fence
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 
 @dataclass(frozen=True, slots=True)

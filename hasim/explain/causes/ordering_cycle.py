@@ -8,15 +8,15 @@ from itertools import groupby, islice
 from typing import Final
 
 from hasim.cib import Element
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.actions.action import split_key
+from hasim.core.scheduler.transition import GraphAction
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import iter_lineage, list_referenced_ids
 from hasim.explain.what_if import CibEdit
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.actions.action import split_key
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.transition import GraphAction
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 TASKS: Final = {
     "start": "start",

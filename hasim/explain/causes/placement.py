@@ -5,6 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib.score import format_score
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.history.mark_active import is_on_several
+from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.summary import ResourceRow
+from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.reason_text import describe_reason
@@ -12,14 +20,6 @@ from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scores import describe_score_cause
 from hasim.explain.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.history.mark_active import is_on_several
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.node_criteria import failures
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
-from hasim.pacemaker.scheduler.summary import ResourceRow
 
 RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
 """The verbs of the transition summary for resources that stay on their node."""

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
+from hasim.cluster.status.cluster_status import find_running
+from hasim.cluster.world import World
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.transition_prediction import resolve_primitives
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.cluster_status import find_running
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.world import World
 
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:

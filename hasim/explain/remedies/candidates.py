@@ -6,15 +6,15 @@ from collections.abc import Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.placement.node_criteria import failures
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scores import ScoreIndex
-from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.node_criteria import failures
-from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 """Operations of a rule's expression that become false when the attribute is set to the expression's value."""

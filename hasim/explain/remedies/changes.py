@@ -9,10 +9,10 @@ from functools import partial
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.dialect import infer_dialect
 from hasim.cib.score import INFINITY, parse_score
+from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.explain.remedies import cib_edits
 from hasim.explain.what_if import CibEdit, compose_edits
 from hasim.i18n import translate
-from hasim.pacemaker.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.tools.equivalents.diff import is_cli_constraint
 from hasim.tools.equivalents.pcs_releases import adapt_pcs_command
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from itertools import chain, count
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.agents.node_attributes import iter_published_attributes
+from hasim.cluster.agents.node_attributes import iter_published_attributes
 
 FAILURE_PREFIXES = ("fail-count-", "last-failure-")
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}

@@ -12,19 +12,19 @@ from datetime import UTC, tzinfo
 from itertools import zip_longest
 
 from hasim.cib import Cib
+from hasim.core.resource import Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.actions.action import Action
+from hasim.core.scheduler.placement.assign_all import assign_all, prepare
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, list_candidates, list_instances
 from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, adapt_changes, assess_risk, combine_edits
 from hasim.explain.remedies.remedy import Remedy, SideEffect
 from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable_runs, measure_size
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler import Decision
-from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.placement.assign_all import assign_all, prepare
-from hasim.pacemaker.scheduler.resource import Primitive, Resource
-from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 MAX_CHANGES = 3
 """The maximum number of changes in a remedy."""

@@ -19,8 +19,8 @@ from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.model.lecture import ScriptRows, parse_scenes
+from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
-from hasim.session.inputs import parse_session_file
 
 _FOLDER = files("hasim.course") / "demos"
 

@@ -24,8 +24,8 @@ from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.model.autosave import get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
+from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session
-from hasim.session.autosave_journal import has_same_start
 from hasim.views.palette import THEME
 
 _ipython: Any = _display_module  # IPython.display is untyped.

@@ -25,8 +25,8 @@ from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, display_output, get_cell_id
 from hasim.lab.widgets.base import create_button, update_traits
+from hasim.replay.errors import UnknownNameError, check_name
 from hasim.session import Session
-from hasim.session.errors import UnknownNameError, check_name
 from hasim.views.palette import THEME
 
 USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())

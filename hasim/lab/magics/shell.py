@@ -12,8 +12,8 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import CELL
 from hasim.linux.programs.registry import lookup
 from hasim.plotting.rendering import RENDER_LOCK
+from hasim.replay.terminal.shell_input import format_prompt, split_commands
 from hasim.session import Session
-from hasim.session.terminal.shell_input import format_prompt, split_commands
 
 ON_USAGE = "%%on NODE ..."
 WRITE_USAGE = "%%write NODE ... /PATH"

@@ -18,8 +18,9 @@ from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
-from hasim.session import ReplayError, Session, SessionError, autosave_journal
-from hasim.session.inputs import CHECKSUM_KEY
+from hasim.replay import autosave_journal
+from hasim.replay.inputs import CHECKSUM_KEY
+from hasim.session import ReplayError, Session, SessionError
 
 ProgressCallback = Callable[[int, int], None]
 

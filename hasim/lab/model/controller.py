@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from hasim.cluster.status.event_text import describe_record
 from hasim.course.notebooks import detect_command_language
 from hasim.course.predictions import PredictionLog
 from hasim.i18n import format_list, translate
@@ -18,9 +19,8 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
-from hasim.pacemaker.event_text import describe_record
+from hasim.replay.inputs import FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
-from hasim.session.inputs import FaultAction, SessionInput
 
 if TYPE_CHECKING:
     from hasim.importers import ImportedConfig

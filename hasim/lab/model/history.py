@@ -3,14 +3,15 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
+from hasim.cluster import World
+from hasim.cluster.status import records
+from hasim.cluster.status.cluster_status import find_running
+from hasim.cluster.status.event_text import describe_record
 from hasim.i18n import format_list, translate
-from hasim.linux.drbd import SplitBrainRecord
-from hasim.pacemaker import World, records
-from hasim.pacemaker.cluster_status import find_running
-from hasim.pacemaker.event_text import describe_record
+from hasim.linux.storage.drbd import SplitBrainRecord
+from hasim.replay.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.terminal.shell_input import format_prompt
 from hasim.session import Session, Step
-from hasim.session.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
-from hasim.session.terminal.shell_input import format_prompt
 
 NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
     "failure": (records.MonitorFailureRecord, records.NodeLossRecord, records.BanRecord),

@@ -1,11 +1,11 @@
 """Which resources of a session can be killed or moved."""
 
+from hasim.cluster.faults.kill_commands import find_kill_targets
+from hasim.cluster.faults.targets import find_fault_target
+from hasim.core.resource import Primitive
 from hasim.linux.process import Process
-from hasim.pacemaker.fault_targets import find_fault_target
-from hasim.pacemaker.kill_commands import find_kill_targets
-from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.replay.verbs import read_resources
 from hasim.session import Session
-from hasim.session.verbs import read_resources
 from hasim.views.resource_hierarchy import list_primitives
 
 

@@ -20,8 +20,8 @@ from hasim.host_files import read_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
-from hasim.session.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
-from hasim.session.steps import Step
+from hasim.replay.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
+from hasim.replay.steps import Step
 
 SCENE_KEYS = ("note", "hide")
 START_KEYS = (

@@ -7,8 +7,8 @@ from typing import Any
 
 from hasim.i18n import translate
 from hasim.session import Session
-from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
-from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
+from hasim.tools.crm.language.schema import CibSchema
 from hasim.views.cluster import ClusterView, NodeView, ResourceView, Selection
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.labels import format_fail_count

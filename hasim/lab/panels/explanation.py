@@ -6,6 +6,7 @@ from html import escape
 import ipywidgets as widgets
 
 from hasim.cib.score import INFINITY, format_score
+from hasim.core.scores import ScoreCause
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
@@ -16,7 +17,6 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.widgets.base import PANEL_STYLE, update_traits
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
-from hasim.pacemaker.scheduler.scores import ScoreCause
 from hasim.session import Session
 from hasim.tools.equivalents.verbs import CRM, PCS
 from hasim.views import resource_hierarchy

@@ -5,11 +5,11 @@ from html import escape
 
 import ipywidgets as widgets
 
+from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import NOTABLE_KINDS, NotableEventIndex, can_split_wait, describe_input
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options, update_traits
-from hasim.pacemaker import World
 from hasim.session import Session, Step
 from hasim.views.palette import THEME
 

@@ -8,7 +8,7 @@ import ipywidgets as widgets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, update_traits
-from hasim.session.inputs import SessionError
+from hasim.replay.inputs import SessionError
 
 
 class LectureScriptPanel:

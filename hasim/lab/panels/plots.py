@@ -9,13 +9,13 @@ import anywidget
 import ipywidgets as widgets
 import traitlets
 
+from hasim.cluster.status.records import TransitionRecord
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import STATIC, ObservingView, create_button, set_disabled, set_options, update_traits
-from hasim.pacemaker.records import TransitionRecord
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, RenderedPlot, encode_figure, open_figure, render_plot
 from hasim.views.palette import DARK, LIGHT, Palette

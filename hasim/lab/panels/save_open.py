@@ -15,9 +15,9 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
 from hasim.lab.widgets.config_upload import ConfigUpload
 from hasim.lab.widgets.html_fragments import render_download_link
+from hasim.replay.autosave_journal import drop_partial_line
+from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
 from hasim.session import ReplayError, Session
-from hasim.session.autosave_journal import drop_partial_line
-from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
 
 MAX_MEBIBYTES = 16
 """The greatest size of a session file that can be opened."""

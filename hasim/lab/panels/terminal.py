@@ -11,7 +11,7 @@ import traitlets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import STATIC, load_css, update_traits
-from hasim.session.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
+from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
 MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}
 LABELS = (

@@ -10,12 +10,12 @@ from itertools import count
 import anywidget
 import traitlets
 
+from hasim.cluster import World
 from hasim.lab.notebook import CELL, wait_for_delivery
 from hasim.lab.widgets.base import load_css
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import World
+from hasim.replay.steps import Step, find_last_group
 from hasim.session import Session
-from hasim.session.steps import Step, find_last_group
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
 from hasim.views.animation.frames import build_first_frame
 from hasim.views.animation.serialize import describe_outage, serialize_view

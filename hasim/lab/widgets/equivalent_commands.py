@@ -10,15 +10,15 @@ import ipywidgets as widgets
 import traitlets
 
 from hasim.cib import Cib, Dialect
+from hasim.cluster import World
+from hasim.cluster.status.cluster_status import get_node_cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name
 from hasim.lab.widgets.base import STATIC, create_label, load_css, update_traits
-from hasim.linux.shell_quoting import quote_command
-from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import get_node_cib
+from hasim.linux.shell.quoting import quote_command
+from hasim.replay.inputs import FaultAction, RunAction, WriteAction
 from hasim.session import Session, Step
-from hasim.session.inputs import FaultAction, RunAction, WriteAction
 from hasim.tools.equivalents import CommandLanguage, ShellCommand, translate_change, translate_runtime_command
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS
 

@@ -7,10 +7,9 @@ from functools import lru_cache
 
 from hasim.cib import Dialect
 from hasim.linux import kernel_parameters
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
-from hasim.linux.firewall import OPEN_MARKER, with_boot_rules
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, SELinuxMode, UnitState
+from hasim.linux.network.firewall import OPEN_MARKER, with_boot_rules
 from hasim.linux.os_profile import DEFAULT_PROFILE, OsProfile
 from hasim.linux.packages import config_files, manager
 from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, get_catalog, get_repository_rpm
@@ -21,6 +20,7 @@ from hasim.linux.power import with_kernel
 from hasim.linux.process import Process
 from hasim.linux.services.unitfile import list_boot_units
 from hasim.linux.storage.disks import DISKS, PARTITIONS
+from hasim.util.fast_replace import replace
 
 SECOND_INTERFACE = "ens34"
 _BOOTED = -3_600_000

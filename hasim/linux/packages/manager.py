@@ -13,11 +13,11 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import render_program
 from hasim.linux.packages.config_files import HOSTNAME
+from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.linux import postgres
 from hasim.linux.os_profile import OsProfile
 from hasim.linux.packages import unit_files
 from hasim.linux.packages.executables import POSTGRES_SETUP_PROGRAMS, POSTGRES_VERSIONS
 from hasim.linux.packages.manager import Package
+from hasim.linux.services import postgres
 from hasim.linux.services.unitfile import VENDOR
 
 _CLIENTS = ("createdb", "createuser", "pg_basebackup", "psql")

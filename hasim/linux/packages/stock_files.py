@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from hashlib import md5
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.machine import InterfaceAddress, Machine
 from hasim.linux.os_profile import OsProfile
 from hasim.linux.packages.agent_files import render_init_script
+from hasim.util.fast_replace import replace
 
 _NOTE = "# hasim does not read this file.\n"
 

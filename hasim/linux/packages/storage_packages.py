@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.linux.drbd_config import DEFAULT_INCLUDES, MAIN_FILE
 from hasim.linux.packages import unit_files
 from hasim.linux.packages.manager import Package
+from hasim.linux.storage.drbd_config import DEFAULT_INCLUDES, MAIN_FILE
 
 _UNITS = "/usr/lib/systemd/system"
 _SECTIONS = "".join(f"\t{name} {{\n\t}}\n" for name in ("handlers", "startup", "options", "disk", "net"))

@@ -6,7 +6,6 @@ import re
 from decimal import Decimal, InvalidOperation
 
 from hasim.cib import Unsupported
-from hasim.linux.execution_budget import measure_format, spend
 from hasim.linux.programs.editing import edit_file
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.printf import unescape
@@ -22,8 +21,9 @@ from hasim.linux.programs.registry import lookup
 from hasim.linux.shell.parser import parse_lines
 from hasim.linux.shell.scripts import prepare_script
 from hasim.linux.shell.state import CommandStreams, InputStream
+from hasim.linux.shell.tty import TERMINAL_HINT
 from hasim.linux.shell.word_parser import ShellSyntaxError
-from hasim.linux.tty import TERMINAL_HINT
+from hasim.util.execution_budget import measure_format, spend
 
 
 @command("echo")

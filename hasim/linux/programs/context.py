@@ -15,8 +15,8 @@ from typing import Protocol, Self
 
 from hasim.cib import Dialect
 from hasim.cib.cluster_connection import ClusterConnection
-from hasim.linux.fast_replace import replace
-from hasim.linux.tty import FollowRequest, TerminalWait, Tty
+from hasim.linux.shell.tty import FollowRequest, TerminalWait, Tty
+from hasim.util.fast_replace import replace
 
 _DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.linux.programs.context import ProgramContext
-from hasim.linux.tty import EditRequest, Tty
+from hasim.linux.shell.tty import EditRequest, Tty
 
 
 def edit_file(context: ProgramContext, terminal: Tty, path: str) -> None:

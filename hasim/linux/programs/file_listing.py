@@ -36,7 +36,7 @@ def format_mode(entry: FileEntry) -> str:
 
 def _format_mtime(context: MachineContext, mtime: float) -> str:
     """The modification time as ``ls -l`` shows it: with the time of day for a recent file, else with the year."""
-    moment = to_local_time(mtime, context.stage.timezone)
+    moment = to_local_time(mtime, context.sim.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
     recent = context.now - _HALF_YEAR < mtime <= context.now
     return f"{day} {moment:%H:%M}" if recent else f"{day}  {moment.year}"

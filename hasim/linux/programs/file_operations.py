@@ -8,10 +8,10 @@ from functools import reduce
 from operator import or_
 
 from hasim.cib import Unsupported
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType, get_parent, normalize_path
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
+from hasim.util.fast_replace import replace
 
 
 def _quote_name(name: str) -> str:

@@ -7,8 +7,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
-from hasim.linux.execution_budget import get_cached, spend
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem, make_file_error
 from hasim.linux.kernel_parameters import SYSRQ_TRIGGER, trigger_sysrq
 from hasim.linux.machine import Machine
@@ -17,6 +15,8 @@ from hasim.linux.programs.context import ProgramContext
 from hasim.linux.services.systemd import finish_jobs
 from hasim.linux.shell.state import CommandStreams, ShellState
 from hasim.linux.storage.mounting import propagate_changes
+from hasim.util.execution_budget import get_cached, spend
+from hasim.util.fast_replace import replace
 
 _DISK = 50_000_000
 """The most characters that the files of a machine may hold together."""
@@ -37,13 +37,13 @@ class MachineFiles:
     ``tree`` offers the other operations of a file system.
     """
 
-    stage: MutableWorld
+    sim: MutableWorld
     node: str
 
     @property
     def machine(self) -> Machine:
         """The current state of the machine."""
-        return self.stage.machines[self.node]
+        return self.sim.machines[self.node]
 
     @property
     def tree(self) -> FileSystem:
@@ -55,9 +55,9 @@ class MachineFiles:
         spend(1 + len(tree.entries) // _ENTRIES)
         before = self.tree
         if tree is not before:
-            self.stage.machines[self.node] = replace(self.machine, files=tree)
-            if self.stage.storage.attached:
-                propagate_changes(self.stage, self.node, before)
+            self.sim.machines[self.node] = replace(self.machine, files=tree)
+            if self.sim.storage.attached:
+                propagate_changes(self.sim, self.node, before)
 
     def read(self, path: str) -> str:
         """The file's text."""
@@ -67,18 +67,18 @@ class MachineFiles:
         """Create or overwrite a file."""
         self._check_sysrq(path, text)
         self._need_room(path, len(text))
-        self.change(self.tree.write(path, text, now=self.stage.now))
+        self.change(self.tree.write(path, text, now=self.sim.now))
 
     def append(self, path: str, text: str) -> None:
         """Append text to a file, which is created if it is missing."""
         self._check_sysrq(path, text)
         self._need_room(path, len(text))
-        self.change(self.tree.append(path, text, now=self.stage.now))
+        self.change(self.tree.append(path, text, now=self.sim.now))
 
     def _check_sysrq(self, path: str, text: str) -> None:
         """Act on a write to the SysRq trigger; raise PowerLostError if that stops the machine."""
         if path == SYSRQ_TRIGGER and text.strip():
-            trigger_sysrq(self.stage, self.node, text[0])
+            trigger_sysrq(self.sim, self.node, text[0])
             if not self.machine.on:
                 raise PowerLostError(self.node)
 
@@ -125,7 +125,7 @@ class MachineContext(ProgramContext):
     on a machine; ``run_text`` runs a text on a machine in a shell with that state and streams.
     """
 
-    stage: MutableWorld
+    sim: MutableWorld
     disk: MachineFiles
     shell: ShellState
     execute: Execute
@@ -135,7 +135,7 @@ class MachineContext(ProgramContext):
     @property
     def machine(self) -> Machine:
         """The current state of the local machine."""
-        return self.stage.machines[self.node]
+        return self.sim.machines[self.node]
 
     @property
     def tree(self) -> FileSystem:
@@ -147,18 +147,18 @@ class MachineContext(ProgramContext):
 
         Raises MachineGone if the machine loses its power.
         """
-        end = self.stage.time + round(limit * 1000)
+        end = self.sim.time + round(limit * 1000)
         while not condition():
-            due = self.stage.peek_time()
+            due = self.sim.peek_time()
             if due is None or due > end:
-                self.stage.run_until(end)
+                self.sim.run_until(end)
                 break
-            self.stage.step()
+            self.sim.step()
             self.check_power()
 
     def wait_for_jobs(self, units: Sequence[str]) -> None:
         """Let events happen until systemd has finished the jobs of these units."""
-        finish_jobs(self.stage, self.node, units)
+        finish_jobs(self.sim, self.node, units)
 
     def run_once(self, effect: Callable[[], T]) -> T:
         """Return ``effect()``. A program that is run again after a wait, as in a resource agent, does not repeat it."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux.execution_budget import measure_format, spend
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command
+from hasim.util.execution_budget import measure_format, spend
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "f": "\f", "v": "\v", "\\": "\\", "e": "\x1b",
             '"': '"'}  # fmt: skip

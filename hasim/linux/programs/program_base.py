@@ -8,13 +8,13 @@ from dataclasses import dataclass, field
 from functools import wraps
 
 from hasim.cib import Unsupported
-from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.options import OptionArity, OptionError, read_options
 from hasim.linux.programs.real_names import REAL_OPTIONS, reject_real_file
 from hasim.linux.programs.registry import program
+from hasim.util.execution_budget import spend
 
 _LETTERS = re.compile("(.)(:?)")
 _CHARACTERS = 50

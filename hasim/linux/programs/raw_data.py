@@ -13,7 +13,6 @@ from functools import partial
 
 from hasim.cib import Unsupported
 from hasim.linux.filesystem import ENDLESS_DEVICES, FileType
-from hasim.linux.mount_table import is_block_device
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import (
     CommandUsageError,
@@ -25,6 +24,7 @@ from hasim.linux.programs.program_base import (
 )
 from hasim.linux.programs.storage.partitions import claim_device
 from hasim.linux.storage.device_paths import get_size, get_volume_key, is_system, resolve_device
+from hasim.linux.storage.mount_table import is_block_device
 
 _MAX_STORED = 65536
 """The number of bytes that are kept of a generated file."""
@@ -44,7 +44,7 @@ def generate_data(context: MachineContext, device: str, size: int) -> str:
         raise Unsupported(f"more than {_MAX_STORED} bytes of {device}")
     if device == "/dev/zero":
         return "\0" * size
-    seed = f"{context.node} {context.stage.time} {len(context.tree.entries)} {len(context.shell.history)} {device}"
+    seed = f"{context.node} {context.sim.time} {len(context.tree.entries)} {len(context.shell.history)} {device}"
     return "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in hashlib.shake_256(seed.encode()).digest(size))
 
 
@@ -114,16 +114,16 @@ def _copy_data(context: MachineContext, source: str, target: str, limit: int | N
 
 def _erase_device(context: MachineContext, path: str) -> int:
     """Remove the file system or other signature from an unused block device, and return its size in bytes."""
-    stage = context.stage
+    sim = context.sim
     claim_device(context, path)
-    partitions = stage.storage.list_partitions(context.node, path)
-    keys = [get_volume_key(stage, context.node, device) for device in (path, *partitions)]
-    used = {mount.place for mount in stage.storage.attached.values()}
-    used.update(place for group in stage.storage.groups.values() for place in group.places)
-    if is_system(path) or used.intersection(keys) or keys[0].startswith("drbd:") or stage.has_cluster_data(path):
+    partitions = sim.storage.list_partitions(context.node, path)
+    keys = [get_volume_key(sim, context.node, device) for device in (path, *partitions)]
+    used = {mount.place for mount in sim.storage.attached.values()}
+    used.update(place for group in sim.storage.groups.values() for place in group.places)
+    if is_system(path) or used.intersection(keys) or keys[0].startswith("drbd:") or sim.has_cluster_data(path):
         raise Unsupported(f"overwriting {path} while it is in use")
-    stage.storage = stage.storage.without_volumes(*keys)
-    return get_size(stage, context.node, path) * 2**20
+    sim.storage = sim.storage.without_volumes(*keys)
+    return get_size(sim, context.node, path) * 2**20
 
 
 @command("truncate")

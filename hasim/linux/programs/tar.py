@@ -64,7 +64,7 @@ def _expand_old_options(arguments: list[str]) -> list[str]:
 
 def _format_details(context: MachineContext, entry: FileEntry) -> str:
     owner, size = f"{entry.owner}/{entry.group}", entry.size if entry.kind is FileType.FILE else 0
-    time = to_local_time(entry.mtime, context.stage.timezone)
+    time = to_local_time(entry.mtime, context.sim.timezone)
     return f"{format_mode(entry)} {owner} {size:{max(18 - len(owner), 1)}} {time:%Y-%m-%d %H:%M} "
 
 

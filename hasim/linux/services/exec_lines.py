@@ -41,7 +41,7 @@ class LaunchRequest:
 
 Daemon = Callable[["MutableWorld", str, LaunchRequest], LaunchResult]
 Runner = Callable[[Any, str, tuple[str, ...], Mapping[str, str]], int]
-"""A function ``(stage, node, words, environment)`` that returns the exit status."""
+"""A function ``(sim, node, words, environment)`` that returns the exit status."""
 _daemons: dict[str, Daemon] = {}
 _runners: list[Runner] = []
 
@@ -61,31 +61,31 @@ def set_runner(runner: Runner) -> None:
     _runners[:] = [runner]
 
 
-def run_command(stage: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
+def run_command(sim: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
     """Run a short command and return its exit status."""
-    if not stage.machines[node].files.is_file(words[0]) or not _runners:
+    if not sim.machines[node].files.is_file(words[0]) or not _runners:
         return EXEC_FAILED
-    return _runners[0](stage, node, words, environment)
+    return _runners[0](sim, node, words, environment)
 
 
-def launch(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+def launch(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start a unit's main process. An unregistered program becomes an idle process."""
     path = request.words[0]
-    if not stage.machines[node].files.is_file(path):
+    if not sim.machines[node].files.is_file(path):
         return LaunchResult(status=EXEC_FAILED)
     if path in _daemons:
-        return _daemons[path](stage, node, request)
-    return launch_idle_process(stage, node, request)
+        return _daemons[path](sim, node, request)
+    return launch_idle_process(sim, node, request)
 
 
-def launch_idle_process(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+def launch_idle_process(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start a process that does nothing."""
     name = request.words[0].rpartition("/")[2]
     user = request.unit.get("Service", "User", "root")
-    return LaunchResult(spawn(stage, node, name, " ".join(request.words), user=user, unit=request.unit.name))
+    return LaunchResult(spawn(sim, node, name, " ".join(request.words), user=user, unit=request.unit.name))
 
 
 @daemon("/usr/sbin/corosync", "/usr/share/corosync/corosync")
-def _launch_corosync(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+def _launch_corosync(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start Corosync, which reports readiness later."""
-    return LaunchResult(spawn(stage, node, "corosync", "corosync -f", unit=request.unit.name), ready=False)
+    return LaunchResult(spawn(sim, node, "corosync", "corosync -f", unit=request.unit.name), ready=False)

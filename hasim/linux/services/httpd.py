@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignalled
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
@@ -19,6 +18,7 @@ from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish,
 from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, is_allowed, parse
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.linux.time_formats import DAYS, MONTHS, to_local_time
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -79,10 +79,10 @@ def format_name_warning(machine: Machine, configuration: ApacheConfig) -> str:
 
 
 def start(
-    stage: MutableWorld, node: str, arguments: Sequence[str], *, unit: str = "", parent: int = 1
+    sim: MutableWorld, node: str, arguments: Sequence[str], *, unit: str = "", parent: int = 1
 ) -> HttpdStartResult:
     """Start the server as ``httpd ARGUMENTS`` does. Nothing happens if the pid file names a running server."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     try:
         configuration = check(machine, read_options(arguments))
     except ApacheConfigError as error:
@@ -95,16 +95,16 @@ def start(
         return HttpdStartResult(1, warning + bind_error)
     command = " ".join([machine.os.apache.program, *arguments])
     data = {"server": configuration}
-    pid = spawn(stage, node, machine.os.apache.process, command, unit=unit, parent=parent, data=data)
+    pid = spawn(sim, node, machine.os.apache.process, command, unit=unit, parent=parent, data=data)
     try:
-        stage.machines[node] = _write_pid(stage.machines[node], configuration, pid, stage.now)
+        sim.machines[node] = _write_pid(sim.machines[node], configuration, pid, sim.now)
     except OSError:
-        finish(stage, node, pid, 1)
+        finish(sim, node, pid, 1)
         text = f"AH00099: could not create {configuration.pid_file}\nAH00100: httpd: could not log pid to file"
         return HttpdStartResult(1, f"{warning}{text} {configuration.pid_file}\n")
     for _ in range(configuration.workers):
-        _add_worker(stage, node, pid)
-    _log(stage, node, configuration, "AH00094: Command line: '" + command + "'")
+        _add_worker(sim, node, pid)
+    _log(sim, node, configuration, "AH00094: Command line: '" + command + "'")
     return HttpdStartResult(0, warning, pid)
 
 
@@ -148,26 +148,26 @@ def find_listeners(machine: Machine, address: str, port: int, *, strict: bool = 
     return listeners
 
 
-def _add_worker(stage: MutableWorld, node: str, parent: int) -> None:
-    parent_process = stage.machines[node].find_process(parent)
+def _add_worker(sim: MutableWorld, node: str, parent: int) -> None:
+    parent_process = sim.machines[node].find_process(parent)
     if parent_process is not None:
         user = parent_process.data["server"].user
         name, command = parent_process.name, parent_process.command
-        spawn(stage, node, name, command, parent=parent, user=user, data=parent_process.data)
+        spawn(sim, node, name, command, parent=parent, user=user, data=parent_process.data)
 
 
-def _log(stage: MutableWorld, node: str, configuration: ApacheConfig, text: str) -> None:
-    timestamp = to_local_time(stage.now, stage.timezone)
+def _log(sim: MutableWorld, node: str, configuration: ApacheConfig, text: str) -> None:
+    timestamp = to_local_time(sim.now, sim.timezone)
     day = f"{DAYS[timestamp.weekday()]} {MONTHS[timestamp.month - 1]} {timestamp.day:02d}"
-    clock = f"{timestamp:%H:%M:%S}.{stage.time % 1000:03d}000 {timestamp.year}"
-    append_log(stage, node, configuration.error_log, f"[{day} {clock}] [core:notice] {text}")
+    clock = f"{timestamp:%H:%M:%S}.{sim.time % 1000:03d}000 {timestamp.year}"
+    append_log(sim, node, configuration.error_log, f"[{day} {clock}] [core:notice] {text}")
 
 
 @daemon("/usr/sbin/httpd", "/usr/sbin/apache2")
-def _launch_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
-    started = start(stage, node, request.words[1:], unit=request.unit.name)
+def _launch_unit(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+    started = start(sim, node, request.words[1:], unit=request.unit.name)
     for line in started.stderr.splitlines():
-        syslog(stage, node, stage.machines[node].os.apache.process, line, started.pid)
+        syslog(sim, node, sim.machines[node].os.apache.process, line, started.pid)
     return LaunchResult(started.pid, status=started.status)
 
 
@@ -175,21 +175,21 @@ def _launch_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> Laun
 
 
 @on(ProcessSignalled)
-def _on_signal(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
     if event.data.name not in PROCESS_NAMES:
         return
     node, signal = event.node, event.data.signal
-    process = stage.machines[node].find_process(event.data.pid)
+    process = sim.machines[node].find_process(event.data.pid)
     if process is None or "server" not in process.data:
-        finish(stage, node, event.data.pid, 0)
-    elif is_worker(stage.machines[node], process):
-        _signal_worker(stage, node, process, signal)
+        finish(sim, node, event.data.pid, 0)
+    elif is_worker(sim.machines[node], process):
+        _signal_worker(sim, node, process, signal)
     elif signal in (TERM, INT):
-        _stop_server(stage, node, process.pid)
+        _stop_server(sim, node, process.pid)
     elif signal == WINCH:
-        stage.schedule(_GRACEFUL_STOP_MS, HttpdStopDue(process.pid), node)
+        sim.schedule(_GRACEFUL_STOP_MS, HttpdStopDue(process.pid), node)
     elif signal in (HUP, _USR1):
-        _reload(stage, node, process)
+        _reload(sim, node, process)
 
 
 def is_worker(machine: Machine, process: Process) -> bool:
@@ -197,64 +197,64 @@ def is_worker(machine: Machine, process: Process) -> bool:
     return process.user != "root" or process.parent != 1
 
 
-def _signal_worker(stage: MutableWorld, node: str, process: Process, signal: int) -> None:
+def _signal_worker(sim: MutableWorld, node: str, process: Process, signal: int) -> None:
     if signal not in (TERM, INT, HUP, _USR1, WINCH):
         return
     slow = "mpm_prefork" not in process.data["server"].modules
-    stage.schedule(_THREADED_WORKER_STOP_MS if slow else 0, HttpdStopDue(process.pid), node)
+    sim.schedule(_THREADED_WORKER_STOP_MS if slow else 0, HttpdStopDue(process.pid), node)
 
 
 @on(HttpdStopDue)
-def _on_stop_due(stage: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
-    process = stage.machines[event.node].find_process(event.data.pid)
+def _on_stop_due(sim: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
+    process = sim.machines[event.node].find_process(event.data.pid)
     if process is None or process.name not in PROCESS_NAMES:
         return
-    if is_worker(stage.machines[event.node], process):
-        finish(stage, event.node, process.pid, 0)
+    if is_worker(sim.machines[event.node], process):
+        finish(sim, event.node, process.pid, 0)
     else:
-        _stop_server(stage, event.node, process.pid)
+        _stop_server(sim, event.node, process.pid)
 
 
-def _stop_server(stage: MutableWorld, node: str, pid: int) -> None:
+def _stop_server(sim: MutableWorld, node: str, pid: int) -> None:
     """Stop the parent and its workers, and remove the pid file."""
-    server = stage.machines[node].processes.by_pid[pid].data["server"]
-    if find_server(stage.machines[node], server) is not None:
-        stage.machines[node] = stage.machines[node].without_file(server.pid_file)
-    workers = stage.machines[node].processes.list_children(pid)
-    finish(stage, node, pid, 0)
+    server = sim.machines[node].processes.by_pid[pid].data["server"]
+    if find_server(sim.machines[node], server) is not None:
+        sim.machines[node] = sim.machines[node].without_file(server.pid_file)
+    workers = sim.machines[node].processes.list_children(pid)
+    finish(sim, node, pid, 0)
     for worker in workers:
-        finish(stage, node, worker.pid, 0)
+        finish(sim, node, worker.pid, 0)
 
 
-def _reload(stage: MutableWorld, node: str, process: Process) -> None:
+def _reload(sim: MutableWorld, node: str, process: Process) -> None:
     """Reload the configuration, and stop the server if it is invalid."""
     old: ApacheConfig = process.data["server"]
     arguments = process.command.split()[1:]
     try:
-        configuration = check(stage.machines[node], read_options(arguments))
+        configuration = check(sim.machines[node], read_options(arguments))
     except ApacheConfigError as error:
-        _log(stage, node, old, str(error))
-        _stop_server(stage, node, process.pid)
+        _log(sim, node, old, str(error))
+        _stop_server(sim, node, process.pid)
         return
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     renewed = replace(process, data={"server": configuration})
-    stage.machines[node] = replace(machine, processes=machine.processes.add(renewed))
-    for worker in stage.machines[node].processes.list_children(process.pid):
-        finish(stage, node, worker.pid, 0)
+    sim.machines[node] = replace(machine, processes=machine.processes.add(renewed))
+    for worker in sim.machines[node].processes.list_children(process.pid):
+        finish(sim, node, worker.pid, 0)
 
 
 @on(ProcessEnded)
-def _on_process_exit(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
+def _on_process_exit(sim: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
     """Schedule the replacement of a worker whose parent is still running."""
     process: Process = event.data.process
-    parent = stage.machines[event.node].find_process(process.parent)
+    parent = sim.machines[event.node].find_process(process.parent)
     if process.name in PROCESS_NAMES and parent is not None and parent.name in PROCESS_NAMES:
-        stage.schedule(_RESPAWN_MS, HttpdRespawnDue(parent.pid), event.node)
+        sim.schedule(_RESPAWN_MS, HttpdRespawnDue(parent.pid), event.node)
 
 
 @on(HttpdRespawnDue)
-def _respawn(stage: MutableWorld, event: ScheduledEvent[HttpdRespawnDue]) -> None:
-    _add_worker(stage, event.node, event.data.pid)
+def _respawn(sim: MutableWorld, event: ScheduledEvent[HttpdRespawnDue]) -> None:
+    _add_worker(sim, event.node, event.data.pid)
 
 
 @dataclass(frozen=True, slots=True)
@@ -271,21 +271,19 @@ class HttpResponse:
 _REASONS = {200: "OK", 403: "Forbidden", 404: "Not Found"}
 
 
-def request(stage: MutableWorld, node: str, address: str, port: int, path: str, source: str) -> HttpResponse | None:
+def request(sim: MutableWorld, node: str, address: str, port: int, path: str, source: str) -> HttpResponse | None:
     """Return the response to a request from the address `source`, or None if no server is listening."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     listeners = find_listeners(machine, address, port)
     if not listeners:
         return None
     workers = [process for process in listeners if is_worker(machine, process) and not process.stopped]
     if not workers:
         return HttpResponse(0)
-    return _handle_request(stage, machine, workers[0].data["server"], path, source)
+    return _handle_request(sim, machine, workers[0].data["server"], path, source)
 
 
-def _handle_request(
-    stage: MutableWorld, machine: Machine, server: ApacheConfig, path: str, source: str
-) -> HttpResponse:
+def _handle_request(sim: MutableWorld, machine: Machine, server: ApacheConfig, path: str, source: str) -> HttpResponse:
     path, _, query = path.partition("?")
     locations = [section for section in server.sections if section.kind == "location" and _is_under(section.path, path)]
     file = (server.site_root or server.document_root).rstrip("/") + path
@@ -297,7 +295,7 @@ def _handle_request(
         return _build_error(403, path)
     handlers = [section.handler for section in locations if section.handler]
     if handlers and handlers[-1] == "server-status" and "status" in server.modules:
-        return _serve_status_page(stage, machine, server, query == "auto")
+        return _serve_status_page(sim, machine, server, query == "auto")
     return _serve_document(machine, server, file, path)
 
 
@@ -325,13 +323,13 @@ def _build_error(status: int, path: str) -> HttpResponse:
     return HttpResponse(status, f"{head}<h1>{reason}</h1>\n<p>{message}</p>\n</body></html>\n", reason)
 
 
-def _serve_status_page(stage: MutableWorld, machine: Machine, server: ApacheConfig, plain: bool) -> HttpResponse:
+def _serve_status_page(sim: MutableWorld, machine: Machine, server: ApacheConfig, plain: bool) -> HttpResponse:
     parents = [
         process
         for process in machine.processes.find_by_name(machine.os.apache.process)
         if not is_worker(machine, process)
     ]
-    uptime = (stage.time - min((process.started for process in parents), default=stage.time)) // 1000
+    uptime = (sim.time - min((process.started for process in parents), default=sim.time)) // 1000
     idle = (
         sum(1 for process in machine.processes.find_by_name(machine.os.apache.process) if is_worker(machine, process))
         - 1

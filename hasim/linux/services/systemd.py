@@ -11,12 +11,12 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from hasim.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
-from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine, SystemdJob, UnitState
 from hasim.linux.mutable_world import on
 from hasim.linux.process import ExitStatus, Process
 from hasim.linux.services import unit_state_machine
 from hasim.linux.services.unitfile import UnitFile, list_boot_units, read_unit
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _NO_STATE = UnitState()
 
 Check = Callable[[Any, str], None]
-"""A function ``(stage, node)`` that raises Unsupported if the unit would start with something that is not modelled."""
+"""A function ``(sim, node)`` that raises Unsupported if the unit would start with something that is not modelled."""
 _checks: dict[str, Check] = {}
 
 
@@ -65,14 +65,14 @@ def has_changed_on_disk(machine: Machine, unit: str) -> bool:
     return unit in machine.loaded and machine.loaded[unit] != read_unit(machine.files, unit)
 
 
-def is_busy(stage: MutableWorld, node: str) -> bool:
+def is_busy(sim: MutableWorld, node: str) -> bool:
     """Return whether any job is queued or running. A pending automatic restart is not a job."""
-    return bool(stage.machines[node].jobs)
+    return bool(sim.machines[node].jobs)
 
 
-def reload(stage: MutableWorld, node: str) -> None:
+def reload(sim: MutableWorld, node: str) -> None:
     """Perform ``systemctl daemon-reload``."""
-    stage.machines[node] = reload_unit_files(stage.machines[node])
+    sim.machines[node] = reload_unit_files(sim.machines[node])
 
 
 def reload_unit_files(machine: Machine) -> Machine:
@@ -93,16 +93,16 @@ def _list_dependencies(unit: UnitFile) -> list[str]:
     return [*unit.get_unit_names("Requires"), *unit.get_unit_names("BindsTo"), *unit.get_unit_names("Wants")]
 
 
-def _load(stage: MutableWorld, node: str, name: str) -> UnitFile:
+def _load(sim: MutableWorld, node: str, name: str) -> UnitFile:
     """Load a unit file. Raises UnknownUnitError or MaskedUnitError."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     unit = get_unit_file(machine, name)
     if unit is None:
         raise UnknownUnitError(name)
     if unit.path == "/dev/null":
         raise MaskedUnitError(name)
     if name not in machine.loaded:
-        stage.machines[node] = replace(machine, loaded={**machine.loaded, name: unit})
+        sim.machines[node] = replace(machine, loaded={**machine.loaded, name: unit})
     return unit
 
 
@@ -115,82 +115,82 @@ def _list_dependents(machine: Machine, name: str) -> list[str]:
 # -- requests ------------------------------------------------------------------------------------------------------
 
 
-def start(stage: MutableWorld, node: str, name: str) -> None:
+def start(sim: MutableWorld, node: str, name: str) -> None:
     """Queue start jobs for a unit and all that it requires or wants; raises UnknownUnit or MaskedUnit."""
-    _load(stage, node, name)
-    _run_start_checks(stage, node, name)
-    _queue_start(stage, node, name, set())
-    _dispatch(stage, node)
+    _load(sim, node, name)
+    _run_start_checks(sim, node, name)
+    _queue_start(sim, node, name, set())
+    _dispatch(sim, node)
 
 
-def _run_start_checks(stage: MutableWorld, node: str, name: str) -> None:
+def _run_start_checks(sim: MutableWorld, node: str, name: str) -> None:
     """Run the registered checks for a unit and its dependencies before any job is queued."""
     needed, queue = {name}, [name]
     while queue:
-        unit = get_unit_file(stage.machines[node], queue.pop())
+        unit = get_unit_file(sim.machines[node], queue.pop())
         new = set(_list_dependencies(unit)) - needed if unit is not None else set()
         needed |= new
         queue += new
     for checked in sorted(_checks.keys() & needed):
-        if checked == name or not _is_running(stage.machines[node], checked):
-            _checks[checked](stage, node)
+        if checked == name or not _is_running(sim.machines[node], checked):
+            _checks[checked](sim, node)
 
 
-def stop(stage: MutableWorld, node: str, name: str) -> None:
+def stop(sim: MutableWorld, node: str, name: str) -> None:
     """Queue stop jobs for a unit and all that require it; raises UnknownUnitError."""
     with suppress(MaskedUnitError):  # Masking only prevents starts.
-        _load(stage, node, name)
-    _queue_stop(stage, node, name, set())
-    _dispatch(stage, node)
+        _load(sim, node, name)
+    _queue_stop(sim, node, name, set())
+    _dispatch(sim, node)
 
 
-def restart(stage: MutableWorld, node: str, name: str) -> None:
+def restart(sim: MutableWorld, node: str, name: str) -> None:
     """Queue restart jobs for a unit and its running dependents; a stopped unit is started."""
-    _load(stage, node, name)
-    _run_start_checks(stage, node, name)
-    _queue_start(stage, node, name, set(), kind="restart")
+    _load(sim, node, name)
+    _run_start_checks(sim, node, name)
+    _queue_start(sim, node, name, set(), kind="restart")
     seen: set[str] = {name}
-    queue = _list_dependents(stage.machines[node], name)
+    queue = _list_dependents(sim.machines[node], name)
     while queue:
         other = queue.pop()
-        if other not in seen and _is_running(stage.machines[node], other):
-            _put_job(stage, node, other, "restart")
-            queue += _list_dependents(stage.machines[node], other)
+        if other not in seen and _is_running(sim.machines[node], other):
+            _put_job(sim, node, other, "restart")
+            queue += _list_dependents(sim.machines[node], other)
         seen.add(other)
-    _dispatch(stage, node)
+    _dispatch(sim, node)
 
 
-def start_all(stage: MutableWorld, node: str, names: Iterable[str]) -> None:
+def start_all(sim: MutableWorld, node: str, names: Iterable[str]) -> None:
     """Queue start jobs for several units at once, as at boot; unknown ones are skipped."""
     for name in names:
-        if get_unit_file(stage.machines[node], name) is not None:
-            _queue_start(stage, node, name, set())
-    _dispatch(stage, node)
+        if get_unit_file(sim.machines[node], name) is not None:
+            _queue_start(sim, node, name, set())
+    _dispatch(sim, node)
 
 
-def stop_all(stage: MutableWorld, node: str, names: Iterable[str]) -> None:
+def stop_all(sim: MutableWorld, node: str, names: Iterable[str]) -> None:
     """Queue stop jobs for several units at once, as at shutdown, so that they are stopped in order."""
     for name in names:
-        _queue_stop(stage, node, name, set())
-    _dispatch(stage, node)
+        _queue_stop(sim, node, name, set())
+    _dispatch(sim, node)
 
 
-def reset_failed(stage: MutableWorld, node: str, names: Iterable[str] = ()) -> None:
+def reset_failed(sim: MutableWorld, node: str, names: Iterable[str] = ()) -> None:
     """Reset the state and start count of the named failed units, or of all."""
     selected = frozenset(names)
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     failed = {
         name for name, state in machine.units.items() if state.active == "failed" and name in (selected or (name,))
     }
-    stage.machines[node] = replace(
+    sim.machines[node] = replace(
         machine, units={name: _NO_STATE if name in failed else state for name, state in machine.units.items()}
     )
 
 
-def finish_jobs(stage: MutableWorld, node: str, names: Iterable[str]) -> None:
+def finish_jobs(sim: MutableWorld, node: str, names: Iterable[str]) -> None:
     """Advance time until these units have no jobs or no events remain."""
     pending = frozenset(names)
-    while pending & stage.machines[node].jobs.keys() and stage.step():
+    while pending & sim.machines[node].jobs.keys() and sim.step():
         pass
 
 
@@ -198,57 +198,57 @@ def _is_running(machine: Machine, name: str) -> bool:
     return get_state(machine, name).active in ("active", "activating", "reloading") or name in machine.jobs
 
 
-def _queue_start(stage: MutableWorld, node: str, name: str, seen: set[str], kind: str = "start") -> None:
+def _queue_start(sim: MutableWorld, node: str, name: str, seen: set[str], kind: str = "start") -> None:
     if name in seen:
         return
     seen.add(name)
     try:
-        unit = _load(stage, node, name)
+        unit = _load(sim, node, name)
     except (UnknownUnitError, MaskedUnitError):
         return
     for needed in _list_dependencies(unit):
-        _queue_start(stage, node, needed, seen)
+        _queue_start(sim, node, needed, seen)
     for conflicting in unit.get_unit_names("Conflicts"):
-        if get_state(stage.machines[node], conflicting).active == "active":
-            _queue_stop(stage, node, conflicting, set())
-    if kind == "restart" or get_state(stage.machines[node], name).active != "active":
-        _put_job(stage, node, name, kind)
+        if get_state(sim.machines[node], conflicting).active == "active":
+            _queue_stop(sim, node, conflicting, set())
+    if kind == "restart" or get_state(sim.machines[node], name).active != "active":
+        _put_job(sim, node, name, kind)
 
 
-def _queue_stop(stage: MutableWorld, node: str, name: str, seen: set[str]) -> None:
+def _queue_stop(sim: MutableWorld, node: str, name: str, seen: set[str]) -> None:
     if name in seen:
         return
     seen.add(name)
-    for other in _list_dependents(stage.machines[node], name):
-        _queue_stop(stage, node, other, seen)
-    if get_state(stage.machines[node], name).active not in ("inactive", "failed") or name in stage.machines[node].jobs:
-        _put_job(stage, node, name, "stop")
+    for other in _list_dependents(sim.machines[node], name):
+        _queue_stop(sim, node, other, seen)
+    if get_state(sim.machines[node], name).active not in ("inactive", "failed") or name in sim.machines[node].jobs:
+        _put_job(sim, node, name, "stop")
 
 
-def _put_job(stage: MutableWorld, node: str, name: str, kind: str) -> None:
-    machine = stage.machines[node]
+def _put_job(sim: MutableWorld, node: str, name: str, kind: str) -> None:
+    machine = sim.machines[node]
     old = machine.jobs.get(name)
     if old is not None and old.kind == kind:
         return
-    stage.machines[node] = replace(machine, jobs={**machine.jobs, name: SystemdJob(kind)})
+    sim.machines[node] = replace(machine, jobs={**machine.jobs, name: SystemdJob(kind)})
 
 
 # -- the queue -----------------------------------------------------------------------------------------------------
 
 
-def _dispatch(stage: MutableWorld, node: str) -> None:
+def _dispatch(sim: MutableWorld, node: str) -> None:
     """Run jobs until all remaining ones are waiting."""
     progress = True
     while progress:
         progress = False
-        for name, job in list(stage.machines[node].jobs.items()):
-            if stage.machines[node].jobs.get(name) is job and not job.running and _can_run(stage, node, name, job):
-                _run(stage, node, name, job)
+        for name, job in list(sim.machines[node].jobs.items()):
+            if sim.machines[node].jobs.get(name) is job and not job.running and _can_run(sim, node, name, job):
+                _run(sim, node, name, job)
                 progress = True
 
 
-def _can_run(stage: MutableWorld, node: str, name: str, job: SystemdJob) -> bool:
-    machine = stage.machines[node]
+def _can_run(sim: MutableWorld, node: str, name: str, job: SystemdJob) -> bool:
+    machine = sim.machines[node]
     if get_state(machine, name).active == "deactivating" and job.kind != "stop":
         return False
     others = [other for other in machine.jobs if other != name]
@@ -275,22 +275,22 @@ def _is_after(machine: Machine, name: str, other: str) -> bool:
     )
 
 
-def _run(stage: MutableWorld, node: str, name: str, job: SystemdJob) -> None:
-    machine = stage.machines[node]
+def _run(sim: MutableWorld, node: str, name: str, job: SystemdJob) -> None:
+    machine = sim.machines[node]
     state = get_state(machine, name)
     if job.kind == "start" and _lacks_requirement(machine, name):
-        _end_job(stage, node, name, "dependency")
-        unit_state_machine.log_message(stage, node, f"Dependency failed for {machine.loaded[name].description}.")
+        _end_job(sim, node, name, "dependency")
+        unit_state_machine.log_message(sim, node, f"Dependency failed for {machine.loaded[name].description}.")
         return
-    stage.machines[node] = replace(machine, jobs={**machine.jobs, name: replace(job, running=True)})
+    sim.machines[node] = replace(machine, jobs={**machine.jobs, name: replace(job, running=True)})
     if job.kind == "start":
         if state.active != "active":
-            unit_state_machine.begin_start(stage, node, machine.loaded[name])
+            unit_state_machine.begin_start(sim, node, machine.loaded[name])
     elif state.active == "active" or (state.active == "activating" and state.sub != "auto-restart"):
-        unit_state_machine.begin_stop(stage, node, machine.loaded[name])
+        unit_state_machine.begin_stop(sim, node, machine.loaded[name])
     elif state.active != "deactivating":
-        unit_state_machine.cancel_restart(stage, node, name)
-    _update_job(stage, node, name)
+        unit_state_machine.cancel_restart(sim, node, name)
+    _update_job(sim, node, name)
 
 
 def _lacks_requirement(machine: Machine, name: str) -> bool:
@@ -304,29 +304,29 @@ def _lacks_requirement(machine: Machine, name: str) -> bool:
     return False
 
 
-def _update_job(stage: MutableWorld, node: str, name: str) -> None:
+def _update_job(sim: MutableWorld, node: str, name: str) -> None:
     """Complete a unit's running job if the unit has reached its target state."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     job, state = machine.jobs.get(name), get_state(machine, name)
     if job is None or not job.running:
         return
     if job.kind == "start":
         if state.active == "active":
-            _end_job(stage, node, name, "done")
+            _end_job(sim, node, name, "done")
         elif state.active in ("failed", "inactive") or state.sub == "auto-restart":
-            _end_job(stage, node, name, "failed" if state.result != "timeout" else "timeout")
+            _end_job(sim, node, name, "failed" if state.result != "timeout" else "timeout")
     elif state.active in ("inactive", "failed"):
         if job.kind == "restart":
-            stage.machines[node] = replace(machine, jobs={**machine.jobs, name: SystemdJob("start")})
+            sim.machines[node] = replace(machine, jobs={**machine.jobs, name: SystemdJob("start")})
         else:
-            _end_job(stage, node, name, "done")
+            _end_job(sim, node, name, "done")
 
 
-def _end_job(stage: MutableWorld, node: str, name: str, outcome: str) -> None:
-    machine = stage.machines[node]
+def _end_job(sim: MutableWorld, node: str, name: str, outcome: str) -> None:
+    machine = sim.machines[node]
     jobs = {other: job for other, job in machine.jobs.items() if other != name}
     units = {**machine.units, name: replace(get_state(machine, name), outcome=outcome)}
-    stage.machines[node] = _collect_garbage(replace(machine, jobs=jobs, units=units), name)
+    sim.machines[node] = _collect_garbage(replace(machine, jobs=jobs, units=units), name)
 
 
 def _collect_garbage(machine: Machine, name: str) -> Machine:
@@ -344,47 +344,47 @@ def _collect_garbage(machine: Machine, name: str) -> Machine:
 # -- event handlers --
 
 
-def _advance_jobs(stage: MutableWorld, node: str, name: str) -> None:
-    _update_job(stage, node, name)
-    _dispatch(stage, node)
+def _advance_jobs(sim: MutableWorld, node: str, name: str) -> None:
+    _update_job(sim, node, name)
+    _dispatch(sim, node)
 
 
 @on(ProcessReady)
-def _on_process_ready(stage: MutableWorld, event: ScheduledEvent[ProcessReady]) -> None:
-    process = stage.machines[event.node].find_process(event.data.pid)
+def _on_process_ready(sim: MutableWorld, event: ScheduledEvent[ProcessReady]) -> None:
+    process = sim.machines[event.node].find_process(event.data.pid)
     if process is not None and process.unit:
-        unit_state_machine.mark_ready(stage, event.node, process)
-        _advance_jobs(stage, event.node, process.unit)
+        unit_state_machine.mark_ready(sim, event.node, process)
+        _advance_jobs(sim, event.node, process.unit)
 
 
 @on(ProcessEnded)
-def _on_process_exit(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
+def _on_process_exit(sim: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
     process: Process = event.data.process
     outcome: ExitStatus = event.data.outcome
-    if process.unit and unit_state_machine.handle_process_exit(stage, event.node, process, outcome):
-        _stop_bound(stage, event.node, process.unit)
-        _advance_jobs(stage, event.node, process.unit)
+    if process.unit and unit_state_machine.handle_process_exit(sim, event.node, process, outcome):
+        _stop_bound(sim, event.node, process.unit)
+        _advance_jobs(sim, event.node, process.unit)
 
 
-def _stop_bound(stage: MutableWorld, node: str, name: str) -> None:
+def _stop_bound(sim: MutableWorld, node: str, name: str) -> None:
     """Queue stop jobs for the units bound to one that has exited."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     if get_state(machine, name).active in ("inactive", "failed"):
         for unit in list(machine.loaded.values()):
             if name in unit.get_unit_names("BindsTo"):
-                _queue_stop(stage, node, unit.name, set())
+                _queue_stop(sim, node, unit.name, set())
 
 
 @on(UnitTimeout)
-def _on_timeout(stage: MutableWorld, event: ScheduledEvent[UnitTimeout]) -> None:
+def _on_timeout(sim: MutableWorld, event: ScheduledEvent[UnitTimeout]) -> None:
     name = event.data.unit
-    unit_state_machine.handle_timeout(stage, event.node, stage.machines[event.node].loaded[name])
-    _advance_jobs(stage, event.node, name)
+    unit_state_machine.handle_timeout(sim, event.node, sim.machines[event.node].loaded[name])
+    _advance_jobs(sim, event.node, name)
 
 
 @on(UnitRestartDue)
-def _on_restart_due(stage: MutableWorld, event: ScheduledEvent[UnitRestartDue]) -> None:
+def _on_restart_due(sim: MutableWorld, event: ScheduledEvent[UnitRestartDue]) -> None:
     """Restart a unit and its dependents after RestartSec."""
     name = event.data.unit
-    unit_state_machine.cancel_restart(stage, event.node, name)
-    restart(stage, event.node, name)
+    unit_state_machine.cancel_restart(sim, event.node, name)
+    restart(sim, event.node, name)

@@ -10,13 +10,13 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from hasim.linux.events import UnitChanged, UnitEvent, UnitRestartDue, UnitTimeout
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
 from hasim.linux.machine import UnitState
 from hasim.linux.process import CONT, KILL, SIGNALS, ExitStatus, Process, kill
 from hasim.linux.services.exec_lines import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
 from hasim.linux.services.unitfile import UnitFile
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -35,107 +35,105 @@ _STATUS_NAMES = {**dict(enumerate(_STATUS_WORDS.split())), EXEC_FAILED: "EXEC"}
 _SIGNAL_NAMES = {number: name for name, number in SIGNALS.items()}
 
 
-def log_message(stage: MutableWorld, node: str, text: str) -> None:
+def log_message(sim: MutableWorld, node: str, text: str) -> None:
     """Write a systemd message to the journal."""
-    syslog(stage, node, "systemd", text, 1)
+    syslog(sim, node, "systemd", text, 1)
 
 
-def _get_state(stage: MutableWorld, node: str, name: str) -> UnitState:
-    return stage.machines[node].units.get(name, UnitState())
+def _get_state(sim: MutableWorld, node: str, name: str) -> UnitState:
+    return sim.machines[node].units.get(name, UnitState())
 
 
-def _update_state(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
-    machine = stage.machines[node]
+def _update_state(sim: MutableWorld, node: str, name: str, **changes: Any) -> None:
+    machine = sim.machines[node]
     old = machine.units.get(name, UnitState())
     if "active" in changes and changes["active"] != old.active:
-        changes.setdefault("since", stage.time)
-    stage.machines[node] = replace(machine, units={**machine.units, name: replace(old, **changes)})
+        changes.setdefault("since", sim.time)
+    sim.machines[node] = replace(machine, units={**machine.units, name: replace(old, **changes)})
     if changes.get("active", old.active) != old.active:
-        stage.emit(UnitChanged(unit=name), node)
+        sim.emit(UnitChanged(unit=name), node)
 
 
-def _stop_timer(stage: MutableWorld, node: str, name: str) -> None:
-    if timer := _get_state(stage, node, name).timer:
-        stage.cancel(timer)
-        _update_state(stage, node, name, timer=0)
+def _stop_timer(sim: MutableWorld, node: str, name: str) -> None:
+    if timer := _get_state(sim, node, name).timer:
+        sim.cancel(timer)
+        _update_state(sim, node, name, timer=0)
 
 
-def _set_timer(
-    stage: MutableWorld, node: str, name: str, event_type: type[UnitEvent], milliseconds: int | None
-) -> None:
-    _stop_timer(stage, node, name)
+def _set_timer(sim: MutableWorld, node: str, name: str, event_type: type[UnitEvent], milliseconds: int | None) -> None:
+    _stop_timer(sim, node, name)
     if milliseconds is not None:
-        _update_state(stage, node, name, timer=stage.schedule(milliseconds, event_type(name), node))
+        _update_state(sim, node, name, timer=sim.schedule(milliseconds, event_type(name), node))
 
 
-def begin_start(stage: MutableWorld, node: str, unit: UnitFile) -> None:
+def begin_start(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStartPre and ExecStart, leaving the unit active, activating, failed or, if oneshot, inactive."""
     name = unit.name
-    _stop_timer(stage, node, name)
+    _stop_timer(sim, node, name)
     if not unit.name.endswith(".service"):
-        _update_state(stage, node, name, active="active", sub="active", result="success")
+        _update_state(sim, node, name, active="active", sub="active", result="success")
         return
     burst, window = unit.start_limit
     recent = tuple(
-        started for started in _get_state(stage, node, name).starts if window is None or started > stage.time - window
+        started for started in _get_state(sim, node, name).starts if window is None or started > sim.time - window
     )
     if len(recent) >= burst > 0:
-        log_message(stage, node, f"{name}: Start request repeated too quickly.")
-        _update_state(stage, node, name, active="failed", sub="failed", result="start-limit-hit")
+        log_message(sim, node, f"{name}: Start request repeated too quickly.")
+        _update_state(sim, node, name, active="failed", sub="failed", result="start-limit-hit")
         return
-    log_message(stage, node, f"Starting {unit.description}...")
+    log_message(sim, node, f"Starting {unit.description}...")
     _update_state(
-        stage, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0
+        sim, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0
     )
-    _update_state(stage, node, name, starts=(*recent, stage.time))
-    environment = _read_environment(stage.machines[node].files, unit)
-    if (status := _run_all(stage, node, unit, "ExecStartPre", environment)) == 0:
-        _exec_start(stage, node, unit, environment)
+    _update_state(sim, node, name, starts=(*recent, sim.time))
+    environment = _read_environment(sim.machines[node].files, unit)
+    if (status := _run_all(sim, node, unit, "ExecStartPre", environment)) == 0:
+        _exec_start(sim, node, unit, environment)
     else:
-        _mark_failed(stage, node, unit, ExitStatus(status))
+        _mark_failed(sim, node, unit, ExitStatus(status))
 
 
-def _exec_start(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
+def _exec_start(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
     commands = unit.get_commands("ExecStart")
     if unit.type == "oneshot" or not commands:
-        _run_oneshot(stage, node, unit, environment)
+        _run_oneshot(sim, node, unit, environment)
         return
-    _update_state(stage, node, unit.name, sub="start")
+    _update_state(sim, node, unit.name, sub="start")
     words = _expand_words(commands[0].words, environment, 0)
-    launched = launch(stage, node, LaunchRequest(unit, words, environment))
-    if _get_state(stage, node, unit.name).sub != "start":
+    launched = launch(sim, node, LaunchRequest(unit, words, environment))
+    if _get_state(sim, node, unit.name).sub != "start":
         return  # the process has already exited
-    if launched.pid and stage.machines[node].find_process(launched.pid):
-        _update_state(stage, node, unit.name, main_pid=launched.pid)
-        _await_readiness(stage, node, unit, launched)
+    if launched.pid and sim.machines[node].find_process(launched.pid):
+        _update_state(sim, node, unit.name, main_pid=launched.pid)
+        _await_readiness(sim, node, unit, launched)
     else:
-        _mark_failed(stage, node, unit, ExitStatus(launched.status))
+        _mark_failed(sim, node, unit, ExitStatus(launched.status))
 
 
-def _await_readiness(stage: MutableWorld, node: str, unit: UnitFile, launched: LaunchResult) -> None:
+def _await_readiness(sim: MutableWorld, node: str, unit: UnitFile, launched: LaunchResult) -> None:
     if launched.ready or unit.type not in ("notify", "forking"):
-        _mark_started(stage, node, unit)
+        _mark_started(sim, node, unit)
     else:
-        _set_timer(stage, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT))
+        _set_timer(sim, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT))
 
 
-def _run_oneshot(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
-    status = _run_all(stage, node, unit, "ExecStart", environment)
-    if status := status or _run_all(stage, node, unit, "ExecStartPost", environment):
-        _mark_failed(stage, node, unit, ExitStatus(status))
+def _run_oneshot(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
+    status = _run_all(sim, node, unit, "ExecStart", environment)
+    if status := status or _run_all(sim, node, unit, "ExecStartPost", environment):
+        _mark_failed(sim, node, unit, ExitStatus(status))
     elif unit.get_boolean("RemainAfterExit"):
-        log_message(stage, node, f"Started {unit.description}.")
-        _update_state(stage, node, unit.name, active="active", sub="exited")
+        log_message(sim, node, f"Started {unit.description}.")
+        _update_state(sim, node, unit.name, active="active", sub="exited")
     else:
-        _update_state(stage, node, unit.name, active="inactive", sub="dead")
-        _clean_up(stage, node, unit)
+        _update_state(sim, node, unit.name, active="inactive", sub="dead")
+        _clean_up(sim, node, unit)
 
 
-def _run_all(stage: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
+def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
     """Run the commands of one Exec setting until one fails; return its exit status, or 0."""
     for command in unit.get_commands(key):
-        words = _expand_words(command.words, environment, _get_state(stage, node, unit.name).main_pid)
-        status = run_command(stage, node, words, environment)
+        words = _expand_words(command.words, environment, _get_state(sim, node, unit.name).main_pid)
+        status = run_command(sim, node, words, environment)
         if status and not command.ignore:
             return status
     return 0
@@ -164,148 +162,148 @@ def _expand_words(words: tuple[str, ...], environment: Mapping[str, str], main_p
     return tuple(result)
 
 
-def _mark_started(stage: MutableWorld, node: str, unit: UnitFile) -> None:
-    _stop_timer(stage, node, unit.name)
-    if status := _run_all(stage, node, unit, "ExecStartPost", _read_environment(stage.machines[node].files, unit)):
-        _mark_failed(stage, node, unit, ExitStatus(status))
+def _mark_started(sim: MutableWorld, node: str, unit: UnitFile) -> None:
+    _stop_timer(sim, node, unit.name)
+    if status := _run_all(sim, node, unit, "ExecStartPost", _read_environment(sim.machines[node].files, unit)):
+        _mark_failed(sim, node, unit, ExitStatus(status))
         return
-    _update_state(stage, node, unit.name, active="active", sub="running")
-    log_message(stage, node, f"Started {unit.description}.")
+    _update_state(sim, node, unit.name, active="active", sub="running")
+    log_message(sim, node, f"Started {unit.description}.")
 
 
-def mark_ready(stage: MutableWorld, node: str, process: Process) -> None:
+def mark_ready(sim: MutableWorld, node: str, process: Process) -> None:
     """Activate a starting service whose main process has reported readiness."""
-    state = _get_state(stage, node, process.unit)
+    state = _get_state(sim, node, process.unit)
     if state.active == "activating" and state.main_pid == process.pid:
-        _mark_started(stage, node, stage.machines[node].loaded[process.unit])
+        _mark_started(sim, node, sim.machines[node].loaded[process.unit])
 
 
-def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:
+def begin_stop(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStop and signal the remaining processes, leaving the unit inactive or deactivating."""
     name = unit.name
-    main = _get_state(stage, node, name).main_pid
-    if not name.endswith(".service") or not _list_processes(stage, node, name):
-        if _get_state(stage, node, name).sub == "exited":
-            _run_all(stage, node, unit, "ExecStop", _read_environment(stage.machines[node].files, unit))
-            _clean_up(stage, node, unit)
-        _update_state(stage, node, name, active="inactive", sub="dead")
+    main = _get_state(sim, node, name).main_pid
+    if not name.endswith(".service") or not _list_processes(sim, node, name):
+        if _get_state(sim, node, name).sub == "exited":
+            _run_all(sim, node, unit, "ExecStop", _read_environment(sim.machines[node].files, unit))
+            _clean_up(sim, node, unit)
+        _update_state(sim, node, name, active="inactive", sub="dead")
         return
-    others = [process.pid for process in _list_processes(stage, node, name) if process.pid != main]
-    log_message(stage, node, f"Stopping {unit.description}...")
-    _update_state(stage, node, name, active="deactivating", sub="stop-sigterm")
-    _set_timer(stage, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT))
-    _run_all(stage, node, unit, "ExecStop", _read_environment(stage.machines[node].files, unit))
+    others = [process.pid for process in _list_processes(sim, node, name) if process.pid != main]
+    log_message(sim, node, f"Stopping {unit.description}...")
+    _update_state(sim, node, name, active="deactivating", sub="stop-sigterm")
+    _set_timer(sim, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT))
+    _run_all(sim, node, unit, "ExecStop", _read_environment(sim.machines[node].files, unit))
     mode = _get_kill_mode(unit)
-    if mode == "none" and _list_processes(stage, node, name):
-        _mark_stopped(stage, node, unit, ExitStatus())
+    if mode == "none" and _list_processes(sim, node, name):
+        _mark_stopped(sim, node, unit, ExitStatus())
     for pid in [main] * (mode != "none") + others * (mode == "control-group"):
-        _signal(stage, node, pid, unit.kill_signal)
-        _signal(stage, node, pid, CONT)  # so that a frozen process can handle the signal
+        _signal(sim, node, pid, unit.kill_signal)
+        _signal(sim, node, pid, CONT)  # so that a frozen process can handle the signal
 
 
-def _list_processes(stage: MutableWorld, node: str, name: str) -> list[Process]:
-    return [process for process in stage.machines[node].processes.by_pid.values() if process.unit == name]
+def _list_processes(sim: MutableWorld, node: str, name: str) -> list[Process]:
+    return [process for process in sim.machines[node].processes.by_pid.values() if process.unit == name]
 
 
-def _signal(stage: MutableWorld, node: str, pid: int, number: int) -> None:
-    if stage.machines[node].find_process(pid):
-        kill(stage, node, pid, number)
+def _signal(sim: MutableWorld, node: str, pid: int, number: int) -> None:
+    if sim.machines[node].find_process(pid):
+        kill(sim, node, pid, number)
 
 
 def _get_kill_mode(unit: UnitFile) -> str:
     return unit.get("Service", "KillMode", "control-group")
 
 
-def _clean_up(stage: MutableWorld, node: str, unit: UnitFile) -> None:
+def _clean_up(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     """Kill the remaining processes as systemd.kill(5) describes, then run ExecStopPost."""
     mode, sends_sigkill = _get_kill_mode(unit), unit.get_boolean("SendSIGKILL", True)
     if mode == "control-group" or (mode == "mixed" and sends_sigkill):
-        for process in _list_processes(stage, node, unit.name):
-            _signal(stage, node, process.pid, KILL if sends_sigkill else unit.kill_signal)
-    _run_all(stage, node, unit, "ExecStopPost", _read_environment(stage.machines[node].files, unit))
+        for process in _list_processes(sim, node, unit.name):
+            _signal(sim, node, process.pid, KILL if sends_sigkill else unit.kill_signal)
+    _run_all(sim, node, unit, "ExecStopPost", _read_environment(sim.machines[node].files, unit))
 
 
 # -- exits --
 
 
-def handle_process_exit(stage: MutableWorld, node: str, process: Process, outcome: ExitStatus) -> bool:
+def handle_process_exit(sim: MutableWorld, node: str, process: Process, outcome: ExitStatus) -> bool:
     """Update a unit after a process exits; return whether it was the main process."""
-    unit = stage.machines[node].loaded.get(process.unit)
-    state = _get_state(stage, node, process.unit)
+    unit = sim.machines[node].loaded.get(process.unit)
+    state = _get_state(sim, node, process.unit)
     starting = state.active == "activating" and not state.main_pid
     if unit is None or state.active not in ("active", "activating", "deactivating"):
         return False
     if (not starting and state.main_pid != process.pid) or state.sub == "auto-restart":
         return False
-    _update_state(stage, node, unit.name, main_pid=process.pid)
+    _update_state(sim, node, unit.name, main_pid=process.pid)
     if state.active == "deactivating":
-        _mark_stopped(stage, node, unit, outcome)
+        _mark_stopped(sim, node, unit, outcome)
     elif outcome.clean or (outcome.status in unit.success_statuses and not outcome.signal):
-        _mark_succeeded(stage, node, unit, outcome)
+        _mark_succeeded(sim, node, unit, outcome)
     else:
-        _mark_failed(stage, node, unit, outcome)
+        _mark_failed(sim, node, unit, outcome)
     return True
 
 
-def _mark_stopped(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
-    _stop_timer(stage, node, unit.name)
-    _update_state(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
-    _clean_up(stage, node, unit)
-    log_message(stage, node, f"Stopped {unit.description}.")
+def _mark_stopped(sim: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
+    _stop_timer(sim, node, unit.name)
+    _update_state(sim, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
+    _clean_up(sim, node, unit)
+    log_message(sim, node, f"Stopped {unit.description}.")
 
 
-def _mark_succeeded(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
-    _stop_timer(stage, node, unit.name)
-    _update_state(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
-    _clean_up(stage, node, unit)
-    _maybe_restart(stage, node, unit, "success")
+def _mark_succeeded(sim: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
+    _stop_timer(sim, node, unit.name)
+    _update_state(sim, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
+    _clean_up(sim, node, unit)
+    _maybe_restart(sim, node, unit, "success")
 
 
-def _mark_failed(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus, result: str = "") -> None:
-    _stop_timer(stage, node, unit.name)
+def _mark_failed(sim: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus, result: str = "") -> None:
+    _stop_timer(sim, node, unit.name)
     result = result or ("signal" if outcome.signal else "exit-code")
     state = {"active": "failed", "sub": "failed", "result": result}
-    _update_state(stage, node, unit.name, **state, status=outcome.status, signal=outcome.signal)
-    _clean_up(stage, node, unit)
+    _update_state(sim, node, unit.name, **state, status=outcome.status, signal=outcome.signal)
+    _clean_up(sim, node, unit)
     code = f"killed, status={outcome.signal}/{get_signal_name(outcome.signal)}" if outcome.signal else ""
     code = code or f"exited, status={outcome.status}/{get_status_name(outcome.status)}"
     if not outcome.clean:
-        log_message(stage, node, f"{unit.name}: Main process exited, code={code}")
-    log_message(stage, node, f"{unit.name}: Failed with result '{result}'.")
-    _maybe_restart(stage, node, unit, result)
+        log_message(sim, node, f"{unit.name}: Main process exited, code={code}")
+    log_message(sim, node, f"{unit.name}: Failed with result '{result}'.")
+    _maybe_restart(sim, node, unit, result)
 
 
-def _maybe_restart(stage: MutableWorld, node: str, unit: UnitFile, result: str) -> None:
+def _maybe_restart(sim: MutableWorld, node: str, unit: UnitFile, result: str) -> None:
     if result not in _RESTARTS.get(unit.get("Service", "Restart", "no"), frozenset()):
         return
-    _update_state(stage, node, unit.name, active="activating", sub="auto-restart")
-    _set_timer(stage, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY))
+    _update_state(sim, node, unit.name, active="activating", sub="auto-restart")
+    _set_timer(sim, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY))
 
 
-def cancel_restart(stage: MutableWorld, node: str, name: str) -> None:
+def cancel_restart(sim: MutableWorld, node: str, name: str) -> None:
     """Cancel a pending automatic restart."""
-    state = _get_state(stage, node, name)
+    state = _get_state(sim, node, name)
     if state.sub == "auto-restart":
-        _stop_timer(stage, node, name)
+        _stop_timer(sim, node, name)
         succeeded = state.result == "success"
         _update_state(
-            stage, node, name, active="inactive" if succeeded else "failed", sub="dead" if succeeded else "failed"
+            sim, node, name, active="inactive" if succeeded else "failed", sub="dead" if succeeded else "failed"
         )
 
 
-def handle_timeout(stage: MutableWorld, node: str, unit: UnitFile) -> None:
+def handle_timeout(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     """Fail a unit whose start or stop timed out, and kill its main process if allowed. A stop is never restarted."""
-    state = _get_state(stage, node, unit.name)
+    state = _get_state(sim, node, unit.name)
     killing = unit.get_boolean("SendSIGKILL", True) and _get_kill_mode(unit) != "none"
     if state.active == "deactivating":
         message = f"State 'stop-sigterm' timed out. {'Killing' if killing else 'Skipping SIGKILL'}."
         unit = replace(unit, text=f"{unit.text}\n[Service]\nRestart=no\n")
     else:
         message = "start operation timed out. Terminating."
-    log_message(stage, node, f"{unit.name}: {message}")
-    _mark_failed(stage, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
+    log_message(sim, node, f"{unit.name}: {message}")
+    _mark_failed(sim, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
     if killing:
-        _signal(stage, node, state.main_pid, KILL)
+        _signal(sim, node, state.main_pid, KILL)
 
 
 def get_signal_name(number: int) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.linux.execution_budget import spend
+from hasim.util.execution_budget import spend
 
 _TOKEN = re.compile(
     r"\s*(\d[\w#@]*|[A-Za-z_]\w*|\+\+|--|<<=|>>=|[-+*/%&|^]=|\*\*|<<|>>|<=|>=|==|!=|&&|\|\||[-+*/%()<>!~&|^?:=,])"

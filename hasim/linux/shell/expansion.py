@@ -8,8 +8,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import RegexMatch
 from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import evaluate
 from hasim.linux.shell.state import ExpansionError, ShellHost, ShellState, UnsetParameterError
@@ -23,6 +21,8 @@ from hasim.linux.shell.syntax_tree import (
     Word,
 )
 from hasim.linux.shell.word_parser import UnsupportedSyntaxError
+from hasim.util.execution_budget import spend
+from hasim.util.posix_regex import RegexMatch
 
 _HOLE = "\ue000"
 _EACH_ELEMENT = ((LiteralText("@"),), True, "")

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from hasim.linux.execution_budget import get_cached, spend
 from hasim.linux.filesystem import FileSystem, normalize_path
-from hasim.linux.posix_regex import PatternError, PosixRegex, compile_pattern
+from hasim.util.execution_budget import get_cached, spend
+from hasim.util.posix_regex import PatternError, PosixRegex, compile_pattern
 
 _BRACE = 20
 """The steps of the budget that each word made by brace expansion costs."""

@@ -7,9 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
-from hasim.linux.execution_budget import enter_nested, get_cached, spend
 from hasim.linux.filesystem import FileType, normalize_path
-from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.linux.shell import globbing, syntax_tree
 from hasim.linux.shell.arithmetic import ShellArithmeticError
 from hasim.linux.shell.conditions import NUMERIC, evaluate_binary, evaluate_unary
@@ -29,8 +27,10 @@ from hasim.linux.shell.state import (
     UnsetParameterError,
     collect,
 )
+from hasim.linux.shell.tty import TerminalWait
 from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
-from hasim.linux.tty import TerminalWait
+from hasim.util.execution_budget import enter_nested, get_cached, spend
+from hasim.util.posix_regex import PatternError, compile_pattern
 
 _COMMAND = 40
 """The steps of the budget that every command costs."""

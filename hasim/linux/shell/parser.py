@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import lru_cache
 
-from hasim.linux.execution_budget import enter_nested, isolate_execution
 from hasim.linux.shell import syntax_tree, word_parser
 from hasim.linux.shell.conditions import BINARY, UNARY
 from hasim.linux.shell.tokens import REDIRECTIONS, ShellTokenReader
+from hasim.util.execution_budget import enter_nested, isolate_execution
 
 
 class ConditionParser(ShellTokenReader):

@@ -7,10 +7,10 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.shell.syntax_tree import Command
-from hasim.linux.tty import Tty
+from hasim.linux.shell.tty import Tty
+from hasim.util.execution_budget import spend
 
 NAME = "-bash"
 """The name of a login shell in its messages."""

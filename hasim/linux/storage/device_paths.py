@@ -11,9 +11,8 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from hasim.linux import drbd
 from hasim.linux.filesystem import normalize_path
-from hasim.linux.mount_table import list_mounts
+from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import (
     DISKS,
     DRBD_MEMBER,
@@ -26,6 +25,7 @@ from hasim.linux.storage.disks import (
     VolumeGroup,
     get_parent_disk,
 )
+from hasim.linux.storage.mount_table import list_mounts
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
@@ -67,47 +67,45 @@ def explain_missing_disk(machine: Machine, device: str) -> str:
     )
 
 
-def list_reachable_groups(stage: MutableWorld, node: str) -> list[VolumeGroup]:
+def list_reachable_groups(sim: MutableWorld, node: str) -> list[VolumeGroup]:
     """Return the volume groups whose disks a machine can reach, sorted by name."""
-    groups = (group for group in stage.storage.groups.values() if group.host in ("", node))
-    return sorted(
-        (group for group in groups if all(can_reach(stage, node, key) for key in group.places)), key=_get_name
-    )
+    groups = (group for group in sim.storage.groups.values() if group.host in ("", node))
+    return sorted((group for group in groups if all(can_reach(sim, node, key) for key in group.places)), key=_get_name)
 
 
 def _get_name(group: VolumeGroup) -> str:
     return group.name
 
 
-def can_reach(stage: MutableWorld, node: str, volume_key: str) -> bool:
+def can_reach(sim: MutableWorld, node: str, volume_key: str) -> bool:
     """Return whether a machine can access a volume."""
     if volume_key.startswith("lv:"):
         key = volume_key[3:].rpartition("/")[0]
-        group = stage.storage.groups.get(key)
-        return group is not None and all(can_reach(stage, node, member) for member in group.places)
+        group = sim.storage.groups.get(key)
+        return group is not None and all(can_reach(sim, node, member) for member in group.places)
     if volume_key.startswith(f"{DRBD_MEMBER}:"):
-        return drbd.is_writable(stage.machines[node], volume_key.partition(":")[2])
-    return (node, get_parent_disk(volume_key)) not in stage.storage.lost
+        return drbd.is_writable(sim.machines[node], volume_key.partition(":")[2])
+    return (node, get_parent_disk(volume_key)) not in sim.storage.lost
 
 
-def _iter_logical_volumes(stage: MutableWorld, node: str) -> Iterator[tuple[str, str]]:
+def _iter_logical_volumes(sim: MutableWorld, node: str) -> Iterator[tuple[str, str]]:
     """Yield the device path and key of each logical volume that is visible to a machine."""
-    for group in stage.storage.groups.values():
+    for group in sim.storage.groups.values():
         if group.host in ("", node):
             for name in group.volumes:
                 yield get_mapper_path(group.name, name), f"lv:{group.key}/{name}"
 
 
-def get_volume_key(stage: MutableWorld, node: str, device: str) -> str:
+def get_volume_key(sim: MutableWorld, node: str, device: str) -> str:
     """Return the key for a device path, even if the device does not exist."""
-    path = resolve_device(stage.machines[node], device)
+    path = resolve_device(sim.machines[node], device)
     if path.startswith(MAPPER):
         return next(
-            (key for mapper_path, key in _iter_logical_volumes(stage, node) if mapper_path == path), f"{node}:{path}"
+            (key for mapper_path, key in _iter_logical_volumes(sim, node) if mapper_path == path), f"{node}:{path}"
         )
-    if f"{DRBD_MEMBER}:{path}" in stage.storage.volumes:
+    if f"{DRBD_MEMBER}:{path}" in sim.storage.volumes:
         return f"{DRBD_MEMBER}:{path}"
-    return next(iter(_list_generation_keys(stage.machines[node], path)), stage.storage.get_key(node, path))
+    return next(iter(_list_generation_keys(sim.machines[node], path)), sim.storage.get_key(node, path))
 
 
 def _list_generation_keys(machine: Machine, path: str) -> list[str]:
@@ -120,24 +118,24 @@ def _list_generation_keys(machine: Machine, path: str) -> list[str]:
     return [f"drbd:{name}:{number}" for number in reversed(drbd.load(machine, resource).generations)]
 
 
-def read_volume(stage: MutableWorld, node: str, device: str) -> Volume:
+def read_volume(sim: MutableWorld, node: str, device: str) -> Volume:
     """Return the contents of a device; for DRBD, the newest generation that has data."""
-    machine = stage.machines[node]
-    keys = get_volume_key(stage, node, device), *_list_generation_keys(machine, resolve_device(machine, device))
-    return next((stage.storage.volumes[key] for key in keys if key in stage.storage.volumes), Volume())
+    machine = sim.machines[node]
+    keys = get_volume_key(sim, node, device), *_list_generation_keys(machine, resolve_device(machine, device))
+    return next((sim.storage.volumes[key] for key in keys if key in sim.storage.volumes), Volume())
 
 
-def get_size(stage: MutableWorld, node: str, device: str) -> int:
+def get_size(sim: MutableWorld, node: str, device: str) -> int:
     """Return the size of a device in MiB."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     path = resolve_device(machine, device)
     if found := drbd.find_volume(machine, path):
         path = resolve_device(machine, found[1].disk)
-    key = get_volume_key(stage, node, path)
+    key = get_volume_key(sim, node, path)
     if key.startswith("lv:"):
         group, _, name = key[3:].rpartition("/")
-        return stage.storage.groups[group].volumes[name] * EXTENT
-    partition = stage.storage.list_partitions(node, get_parent_disk(path)).get(path)
+        return sim.storage.groups[group].volumes[name] * EXTENT
+    partition = sim.storage.list_partitions(node, get_parent_disk(path)).get(path)
     return partition.size if partition else DISKS.get(path, USUAL_SIZE)
 
 
@@ -146,40 +144,40 @@ def is_system_group(group: VolumeGroup) -> bool:
     return f"{group.host}:{SYSTEM_PARTITION}" in group.places
 
 
-def get_system_mounts(stage: MutableWorld, node: str) -> dict[str, str]:
+def get_system_mounts(sim: MutableWorld, node: str) -> dict[str, str]:
     """Return the devices that the operating system itself uses, with their mount points."""
-    group = next((item for item in list_reachable_groups(stage, node) if is_system_group(item)), None)
+    group = next((item for item in list_reachable_groups(sim, node) if is_system_group(item)), None)
     if group is None:
         return {SYSTEM_PARTITION: "/", f"{SYSTEM}1": "/boot"}
     return {get_mapper_path(group.name, name): use for name, use in SYSTEM_VOLUMES.items()} | {f"{SYSTEM}1": "/boot"}
 
 
-def is_in_use(stage: MutableWorld, node: str, device: str) -> bool:
+def is_in_use(sim: MutableWorld, node: str, device: str) -> bool:
     """Return whether a device is mounted, backs a running DRBD resource, or holds an active logical volume."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     path = resolve_device(machine, device)
     used = [mount.device for mount in list_mounts(machine) if mount.device.startswith("/dev/")]
     for resource in drbd.list_resources(machine).values():
         if drbd.load(machine, resource.name).role != drbd.DOWN:
             used += [volume.disk for volume in resource.volumes]
-    if path in get_system_mounts(stage, node) or any(resolve_device(machine, other) == path for other in used):
+    if path in get_system_mounts(sim, node) or any(resolve_device(machine, other) == path for other in used):
         return True
-    key = get_volume_key(stage, node, path)
-    groups = (group for group in stage.storage.groups.values() if key in group.places)
+    key = get_volume_key(sim, node, path)
+    groups = (group for group in sim.storage.groups.values() if key in group.places)
     return any(machine.files.exists(get_mapper_path(group.name, name)) for group in groups for name in group.volumes)
 
 
-def is_drbd_in_use(stage: MutableWorld, node: str, resource: str) -> bool:
+def is_drbd_in_use(sim: MutableWorld, node: str, resource: str) -> bool:
     """Return whether a device of a DRBD resource is held open."""
-    return any(is_in_use(stage, node, device) for device in drbd.list_devices(stage.machines[node], resource))
+    return any(is_in_use(sim, node, device) for device in drbd.list_devices(sim.machines[node], resource))
 
 
-def close_device(stage: MutableWorld, node: str, device: str) -> None:
+def close_device(sim: MutableWorld, node: str, device: str) -> None:
     """Demote an automatically promoted DRBD resource once its last device is closed."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     found = drbd.find_volume(machine, resolve_device(machine, device))
-    if found and drbd.load(machine, found[0]).automatic and not is_drbd_in_use(stage, node, found[0]):
-        drbd.set_role(stage, node, found[0], drbd.SECONDARY)
+    if found and drbd.load(machine, found[0]).automatic and not is_drbd_in_use(sim, node, found[0]):
+        drbd.set_role(sim, node, found[0], drbd.SECONDARY)
 
 
 def is_system(path: str) -> bool:

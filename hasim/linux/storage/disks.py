@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileType
+from hasim.util.fast_replace import replace
 
 EXTENT = 4
 """The size of a physical extent in MiB, LVM's default; all sizes here are in MiB."""

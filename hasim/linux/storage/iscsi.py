@@ -32,23 +32,21 @@ def list_exported_devices(machine: Machine) -> set[str]:
     return {path for iqn in targets for path in get_luns(machine, iqn).values()}
 
 
-def add_target(stage: MutableWorld, node: str, iqn: str) -> None:
+def add_target(sim: MutableWorld, node: str, iqn: str) -> None:
     """Create a target without LUNs."""
-    machine = stage.machines[node]
-    marked = machine.with_file(f"{TARGETS}/{iqn}/0", "", now=stage.now)
-    stage.machines[node] = marked.without_file(f"{TARGETS}/{iqn}/0")
+    machine = sim.machines[node]
+    marked = machine.with_file(f"{TARGETS}/{iqn}/0", "", now=sim.now)
+    sim.machines[node] = marked.without_file(f"{TARGETS}/{iqn}/0")
 
 
-def remove_target(stage: MutableWorld, node: str, iqn: str) -> None:
+def remove_target(sim: MutableWorld, node: str, iqn: str) -> None:
     """Remove a target and its LUNs."""
-    for lun in get_luns(stage.machines[node], iqn):
-        set_lun(stage, node, iqn, lun, "")
-    stage.machines[node] = stage.machines[node].without_file(f"{TARGETS}/{iqn}")
+    for lun in get_luns(sim.machines[node], iqn):
+        set_lun(sim, node, iqn, lun, "")
+    sim.machines[node] = sim.machines[node].without_file(f"{TARGETS}/{iqn}")
 
 
-def set_lun(stage: MutableWorld, node: str, iqn: str, lun: str, device: str) -> None:
+def set_lun(sim: MutableWorld, node: str, iqn: str, lun: str, device: str) -> None:
     """Export a device as a LUN, or remove the LUN if `device` is empty."""
-    machine, path = stage.machines[node], f"{TARGETS}/{iqn}/{lun}"
-    stage.machines[node] = (
-        machine.with_file(path, f"{device}\n", now=stage.now) if device else machine.without_file(path)
-    )
+    machine, path = sim.machines[node], f"{TARGETS}/{iqn}/{lun}"
+    sim.machines[node] = machine.with_file(path, f"{device}\n", now=sim.now) if device else machine.without_file(path)

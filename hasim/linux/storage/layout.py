@@ -9,9 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.mount_table import with_device
 from hasim.linux.storage.device_paths import MAPPER, get_volume_key
 from hasim.linux.storage.disks import (
     DISKS,
@@ -30,6 +28,8 @@ from hasim.linux.storage.disks import (
 )
 from hasim.linux.storage.iscsi import SESSIONS
 from hasim.linux.storage.lvm import make_uuid, remove_device, with_volume_device
+from hasim.linux.storage.mount_table import with_device
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -96,71 +96,71 @@ def create_storage(machines: Iterable[Machine], system_vg: str) -> DiskStorage:
     return storage
 
 
-def read_used_table(stage: MutableWorld, node: str, disk: str) -> PartitionTable:
+def read_used_table(sim: MutableWorld, node: str, disk: str) -> PartitionTable:
     """Return a disk's partition table, without the ready-made partition of a data disk as long as that is blank."""
-    storage = stage.storage
+    storage = sim.storage
     is_written = storage.get_key(node, disk) in storage.tables or disk == SYSTEM
     is_used = any(storage.get_key(node, path) in storage.volumes for path in storage.list_partitions(node, disk))
     return storage.get_table(node, disk) if is_written or is_used else PartitionTable()
 
 
-def write_table(stage: MutableWorld, node: str, disk: str, table: PartitionTable) -> None:
+def write_table(sim: MutableWorld, node: str, disk: str, table: PartitionTable) -> None:
     """Write a partition table, erase the partitions that it drops, and update the devices of all attached machines."""
-    storage = stage.storage
+    storage = sim.storage
     old = storage.list_partitions(node, disk)
     starts = {(part.number, part.start) for part in table.partitions}
     dropped = [path for path, part in old.items() if (part.number, part.start) not in starts]
     storage = storage.without_volumes(*(storage.get_key(node, path) for path in dropped))
-    stage.storage = replace(storage, tables={**storage.tables, storage.get_key(node, disk): table})
-    for name in stage.machines if storage.is_shared(disk) else [node]:
-        _update_devices(stage, name, disk, old)
+    sim.storage = replace(storage, tables={**storage.tables, storage.get_key(node, disk): table})
+    for name in sim.machines if storage.is_shared(disk) else [node]:
+        _update_devices(sim, name, disk, old)
 
 
-def _update_devices(stage: MutableWorld, node: str, disk: str, old: Iterable[str]) -> None:
-    machine, new = stage.machines[node], stage.storage.list_partitions(node, disk)
+def _update_devices(sim: MutableWorld, node: str, disk: str, old: Iterable[str]) -> None:
+    machine, new = sim.machines[node], sim.storage.list_partitions(node, disk)
     for path in old:
         for name in () if path in new else (*_list_aliases(path), path):
             machine = machine.without_file(name)
     for path in new:
         machine = with_device(machine, path)
-    stage.machines[node] = _with_aliases(machine, new, stage.now)
+    sim.machines[node] = _with_aliases(machine, new, sim.now)
 
 
-def list_shared_disks(stage: MutableWorld, node: str, device: str) -> list[str]:
+def list_shared_disks(sim: MutableWorld, node: str, device: str) -> list[str]:
     """Return the shared disks that hold a disk, partition or logical volume."""
-    key = get_volume_key(stage, node, device)
-    keys = stage.storage.groups[key[3:].rpartition("/")[0]].places if key.startswith("lv:") else [key]
-    return sorted({get_parent_disk(place) for place in keys if stage.storage.is_shared(place)})
+    key = get_volume_key(sim, node, device)
+    keys = sim.storage.groups[key[3:].rpartition("/")[0]].places if key.startswith("lv:") else [key]
+    return sorted({get_parent_disk(place) for place in keys if sim.storage.is_shared(place)})
 
 
-def claim_disk(stage: MutableWorld, node: str, path: str) -> bool:
+def claim_disk(sim: MutableWorld, node: str, path: str) -> bool:
     """Note that a machine is about to initialize a disk or partition; return whether that made the disk local.
 
     With an OS profile, a disk becomes local when a second machine initializes it, unless it is evidently meant to be
     shared: the machine has an iSCSI session, or the disk has an SBD header or a cluster's volume group.
     """
-    storage, machine, disk = stage.storage, stage.machines[node], get_parent_disk(path)
+    storage, machine, disk = sim.storage, sim.machines[node], get_parent_disk(path)
     if not machine.os.name or not storage.is_shared(disk):
         return False
     if disk not in storage.authors:
-        stage.storage = replace(storage, authors={**storage.authors, disk: node})
+        sim.storage = replace(storage, authors={**storage.authors, disk: node})
         return False
     groups = (group for group in storage.groups.values() if disk in map(get_parent_disk, group.places))
     is_clustered = any(group.system_id or group.lock_type or group.clustered for group in groups)
-    is_clustered |= any(map(stage.has_cluster_data, (disk, *storage.list_partitions(node, disk))))
+    is_clustered |= any(map(sim.has_cluster_data, (disk, *storage.list_partitions(node, disk))))
     if storage.authors[disk] == node or is_clustered or machine.files.exists(SESSIONS):
         return False
-    make_local(stage, node, disk, copy_table=path != disk)
+    make_local(sim, node, disk, copy_table=path != disk)
     return True
 
 
-def make_local(stage: MutableWorld, node: str, disk: str, *, copy_table: bool = True) -> None:
+def make_local(sim: MutableWorld, node: str, disk: str, *, copy_table: bool = True) -> None:
     """Give each machine its own disk in place of a shared one.
 
     The machine that initialized the disk, or else `node`, keeps the contents. The others get a blank disk, with the
     same partitions if `copy_table` is true.
     """
-    storage = stage.storage
+    storage = sim.storage
     owner, old = storage.authors.get(disk, node), storage.list_partitions(node, disk)
     moved = {group.key for group in storage.groups.values() if disk in map(get_parent_disk, group.places)}
     moved -= {group.key for group in storage.groups.values() if group.host}
@@ -180,8 +180,8 @@ def make_local(stage: MutableWorld, node: str, disk: str, *, copy_table: bool = 
     ]
     tables = {rename(key): table for key, table in storage.tables.items()}
     if copy_table and disk in storage.tables:
-        tables |= {f"{name}:{disk}": storage.tables[disk] for name in stage.machines}
-    stage.storage = replace(
+        tables |= {f"{name}:{disk}": storage.tables[disk] for name in sim.machines}
+    sim.storage = replace(
         storage,
         volumes={rename(key): volume for key, volume in storage.volumes.items()},
         groups={group.key: group for group in groups},
@@ -189,8 +189,8 @@ def make_local(stage: MutableWorld, node: str, disk: str, *, copy_table: bool = 
         tables=tables,
         local=storage.local | {disk},
     )
-    for name in stage.machines:
-        _update_devices(stage, name, disk, old)
+    for name in sim.machines:
+        _update_devices(sim, name, disk, old)
         for key in sorted(moved) if name != owner else ():
             for volume in storage.groups[key].volumes:
-                remove_device(stage, name, key, volume)
+                remove_device(sim, name, key, volume)

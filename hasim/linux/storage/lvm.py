@@ -10,7 +10,6 @@ import re
 from typing import TYPE_CHECKING
 
 from hasim.linux.events import MachineBooted, MachineOff
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.mutable_world import on
 from hasim.linux.process import find_pids
@@ -26,6 +25,7 @@ from hasim.linux.storage.device_paths import (
 from hasim.linux.storage.disks import VolumeGroup
 from hasim.linux.storage.iscsi import list_exported_devices
 from hasim.linux.storage.mounting import mount_fstab
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
@@ -89,13 +89,13 @@ def format_foreign_error(machine: Machine, group: VolumeGroup) -> str:
     return f"Cannot access VG {group.name} with system ID {group.system_id} with {local}."
 
 
-def get_group(stage: MutableWorld, node: str, name: str, *, others: bool = False) -> VolumeGroup:
+def get_group(sim: MutableWorld, node: str, name: str, *, others: bool = False) -> VolumeGroup:
     """Return a reachable group by name; `others` allows foreign groups. Raises LvmError."""
-    group = next((candidate for candidate in list_reachable_groups(stage, node) if candidate.name == name), None)
+    group = next((candidate for candidate in list_reachable_groups(sim, node) if candidate.name == name), None)
     if group is None:
         raise LvmError(f'Volume group "{name}" not found\n  Cannot process volume group {name}')
-    if is_foreign(stage.machines[node], group) and not others:
-        raise LvmError(format_foreign_error(stage.machines[node], group))
+    if is_foreign(sim.machines[node], group) and not others:
+        raise LvmError(format_foreign_error(sim.machines[node], group))
     return group
 
 
@@ -110,11 +110,11 @@ def has_active_volumes(machine: Machine, group: str) -> bool:
     return any(re.match(re.escape(group.replace("-", "--")) + "-[^-]", name) for name in names)
 
 
-def is_open(stage: MutableWorld, node: str, group: VolumeGroup, volume: str) -> bool:
+def is_open(sim: MutableWorld, node: str, group: VolumeGroup, volume: str) -> bool:
     """Return whether a logical volume is in use or exported through iSCSI."""
-    machine, path = stage.machines[node], get_mapper_path(group.name, volume)
+    machine, path = sim.machines[node], get_mapper_path(group.name, volume)
     exported = {resolve_device(machine, device) for device in list_exported_devices(machine)}
-    return path in exported or is_in_use(stage, node, path)
+    return path in exported or is_in_use(sim, node, path)
 
 
 def is_listed(machine: Machine, setting: str, group: VolumeGroup, volume: str) -> bool:
@@ -129,30 +129,30 @@ def get_locks(machine: Machine) -> frozenset[str]:
     return frozenset(machine.files.read(LOCKS).split()) if machine.files.is_file(LOCKS) else frozenset()
 
 
-def _set_locks(stage: MutableWorld, node: str, locks: frozenset[str]) -> None:
-    machine = stage.machines[node]
+def _set_locks(sim: MutableWorld, node: str, locks: frozenset[str]) -> None:
+    machine = sim.machines[node]
     if get_locks(machine) != locks:
-        stage.machines[node] = machine.with_file(LOCKS, " ".join(sorted(locks)) + "\n", now=stage.now)
+        sim.machines[node] = machine.with_file(LOCKS, " ".join(sorted(locks)) + "\n", now=sim.now)
 
 
-def is_lock_started(stage: MutableWorld, node: str, group: VolumeGroup) -> bool:
+def is_lock_started(sim: MutableWorld, node: str, group: VolumeGroup) -> bool:
     """Return whether lvmlockd is running and has started the group's lockspace."""
-    return bool(find_pids(stage, node, "lvmlockd")) and group.name in get_locks(stage.machines[node])
+    return bool(find_pids(sim, node, "lvmlockd")) and group.name in get_locks(sim.machines[node])
 
 
-def start_locks(stage: MutableWorld, node: str, group: VolumeGroup, start: bool = True) -> None:
+def start_locks(sim: MutableWorld, node: str, group: VolumeGroup, start: bool = True) -> None:
     """Start or stop the lockspace of a shared group."""
-    locks = get_locks(stage.machines[node])
-    _set_locks(stage, node, locks | {group.name} if start else locks - {group.name})
+    locks = get_locks(sim.machines[node])
+    _set_locks(sim, node, locks | {group.name} if start else locks - {group.name})
 
 
-def activate(stage: MutableWorld, node: str, group: VolumeGroup, volume: str, *, shared: bool = False) -> None:
+def activate(sim: MutableWorld, node: str, group: VolumeGroup, volume: str, *, shared: bool = False) -> None:
     """Activate a logical volume. Raises LvmError if it cannot be locked."""
-    if is_active(stage.machines[node], group, volume):
+    if is_active(sim.machines[node], group, volume):
         return
     if group.lock_type:
-        _lock(stage, node, group, volume, shared)
-    stage.machines[node] = with_volume_device(stage.machines[node], group.name, volume, stage.now)
+        _lock(sim, node, group, volume, shared)
+    sim.machines[node] = with_volume_device(sim.machines[node], group.name, volume, sim.now)
 
 
 def with_volume_device(machine: Machine, group: str, volume: str, now: float) -> Machine:
@@ -165,62 +165,62 @@ def with_volume_device(machine: Machine, group: str, volume: str, now: float) ->
     return replace(machine, files=files)
 
 
-def _lock(stage: MutableWorld, node: str, group: VolumeGroup, volume: str, shared: bool) -> None:
+def _lock(sim: MutableWorld, node: str, group: VolumeGroup, volume: str, shared: bool) -> None:
     """Acquire a volume lock. Raises LvmError if another machine holds a conflicting one."""
-    if not is_lock_started(stage, node, group):
+    if not is_lock_started(sim, node, group):
         raise LvmError(f"Cannot access VG {group.name} due to failed lock.")
     lock = f"{group.name}/{volume}"
     held = {
-        entry for name, machine in stage.machines.items() if name != node and machine.on for entry in get_locks(machine)
+        entry for name, machine in sim.machines.items() if name != node and machine.on for entry in get_locks(machine)
     }
     if f"{lock}=ex" in held or (not shared and f"{lock}=sh" in held):
         raise LvmError(f"LV locked by other host: {lock}")
-    _set_locks(stage, node, get_locks(stage.machines[node]) | {f"{lock}={'sh' if shared else 'ex'}"})
+    _set_locks(sim, node, get_locks(sim.machines[node]) | {f"{lock}={'sh' if shared else 'ex'}"})
 
 
-def deactivate(stage: MutableWorld, node: str, group: VolumeGroup, volume: str) -> None:
+def deactivate(sim: MutableWorld, node: str, group: VolumeGroup, volume: str) -> None:
     """Deactivate a logical volume. Raises LvmError if it is mounted."""
-    if not is_active(stage.machines[node], group, volume):
+    if not is_active(sim.machines[node], group, volume):
         return
-    if is_open(stage, node, group, volume):
+    if is_open(sim, node, group, volume):
         raise LvmError(f"Logical volume {group.name}/{volume} contains a filesystem in use.")
-    remove_device(stage, node, group.name, volume)
+    remove_device(sim, node, group.name, volume)
     lock = f"{group.name}/{volume}"
-    _set_locks(stage, node, get_locks(stage.machines[node]) - {f"{lock}=ex", f"{lock}=sh"})
+    _set_locks(sim, node, get_locks(sim.machines[node]) - {f"{lock}=ex", f"{lock}=sh"})
 
 
-def remove_device(stage: MutableWorld, node: str, group: str, volume: str) -> None:
+def remove_device(sim: MutableWorld, node: str, group: str, volume: str) -> None:
     """Remove the device of a logical volume, and the group's directory if it becomes empty."""
-    files = stage.machines[node].files
+    files = sim.machines[node].files
     for path in (f"/dev/{group}/{volume}", get_mapper_path(group, volume)):
         if files.find(path, follow=False) is not None:
             files = files.remove(path)
     if files.is_dir(f"/dev/{group}") and not files.listdir(f"/dev/{group}"):
         files = files.remove(f"/dev/{group}")
-    stage.machines[node] = replace(stage.machines[node], files=files)
+    sim.machines[node] = replace(sim.machines[node], files=files)
 
 
 @on(MachineOff)
-def _on_power_off(stage: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
+def _on_power_off(sim: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
     """Deactivate all logical volumes of a machine."""
-    files = stage.machines[event.node].files
+    files = sim.machines[event.node].files
     if not files.is_dir(MAPPER.rstrip("/")):
         return
-    for group in stage.storage.groups.values():
+    for group in sim.storage.groups.values():
         for volume in group.volumes:
             if files.find(get_mapper_path(group.name, volume)) is not None:
-                remove_device(stage, event.node, group.name, volume)
+                remove_device(sim, event.node, group.name, volume)
 
 
 @on(MachineBooted)
-def _on_boot(stage: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
+def _on_boot(sim: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
     """Activate the groups that qualify for autoactivation, then mount the file systems that may be on them."""
-    machine = stage.machines[event.node]
+    machine = sim.machines[event.node]
     filters = "volume_list", "auto_activation_volume_list"
-    for group in list_reachable_groups(stage, event.node):
+    for group in list_reachable_groups(sim, event.node):
         automatic = group.autoactivation and not (group.lock_type or group.clustered or is_foreign(machine, group))
         for volume in group.volumes:
             is_needed = is_system_group(group) and volume in SYSTEM_VOLUMES
             if is_needed or (automatic and all(is_listed(machine, name, group, volume) for name in filters)):
-                activate(stage, event.node, group, volume)
-    mount_fstab(stage, event.node)
+                activate(sim, event.node, group, volume)
+    mount_fstab(sim, event.node)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.machine import Machine
-from hasim.linux.reachability import find_machine, get_source_address, passes_firewalls, resolve
+from hasim.linux.network.reachability import find_machine, get_source_address, passes_firewalls, resolve
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -37,30 +37,30 @@ def list_exports(machine: Machine) -> list[NfsExport]:
     return [NfsExport(directory, *rest.rstrip(")").split("(", 1)) for directory, _, rest in rows if "(" in rest]
 
 
-def set_exports(stage: MutableWorld, node: str, exports: Sequence[NfsExport]) -> None:
+def set_exports(sim: MutableWorld, node: str, exports: Sequence[NfsExport]) -> None:
     """Replace the export table."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     if list(exports) != list_exports(machine):
         text = "".join(f"{entry.directory}\t{entry.client}({entry.options})\n" for entry in exports)
-        stage.machines[node] = machine.with_file(TABLE, text, now=stage.now)
+        sim.machines[node] = machine.with_file(TABLE, text, now=sim.now)
 
 
-def export(stage: MutableWorld, node: str, entry: NfsExport) -> None:
+def export(sim: MutableWorld, node: str, entry: NfsExport) -> None:
     """Add an export, replacing one with the same directory and client."""
     rest = [
         other
-        for other in list_exports(stage.machines[node])
+        for other in list_exports(sim.machines[node])
         if (other.directory, other.client) != (entry.directory, entry.client)
     ]
-    set_exports(stage, node, [*rest, entry])
+    set_exports(sim, node, [*rest, entry])
 
 
-def unexport(stage: MutableWorld, node: str, directory: str, client: str) -> None:
+def unexport(sim: MutableWorld, node: str, directory: str, client: str) -> None:
     """Remove an export."""
     rest = [
-        entry for entry in list_exports(stage.machines[node]) if (entry.directory, entry.client) != (directory, client)
+        entry for entry in list_exports(sim.machines[node]) if (entry.directory, entry.client) != (directory, client)
     ]
-    set_exports(stage, node, rest)
+    set_exports(sim, node, rest)
 
 
 def is_serving(machine: Machine) -> bool:
@@ -68,33 +68,33 @@ def is_serving(machine: Machine) -> bool:
     return any(map(machine.is_active, (SERVER, *SERVER_ALIASES)))
 
 
-def find_server(stage: MutableWorld, node: str, host: str) -> str:
+def find_server(sim: MutableWorld, node: str, host: str) -> str:
     """Return the machine whose NFS server a client reaches under a name or address, or ""."""
-    address = resolve(stage, node, host)
-    if address is None or not passes_firewalls(stage, node, address, "tcp", PORT):
+    address = resolve(sim, node, host)
+    if address is None or not passes_firewalls(sim, node, address, "tcp", PORT):
         return ""
-    server = find_machine(stage, node, address)
-    return server if server and is_serving(stage.machines[server]) else ""
+    server = find_machine(sim, node, address)
+    return server if server and is_serving(sim.machines[server]) else ""
 
 
-def _admits(stage: MutableWorld, server: str, pattern: str, address: str) -> bool:
+def _admits(sim: MutableWorld, server: str, pattern: str, address: str) -> bool:
     try:
-        return ip_address(address) in ip_network(resolve(stage, server, pattern) or pattern, strict=False)
+        return ip_address(address) in ip_network(resolve(sim, server, pattern) or pattern, strict=False)
     except ValueError:
         return "*" in pattern
 
 
-def find_export(stage: MutableWorld, node: str, source: str) -> tuple[str, str, NfsExport] | None:
+def find_export(sim: MutableWorld, node: str, source: str) -> tuple[str, str, NfsExport] | None:
     """Return the server, directory and export behind ``HOST:PATH``, or None if the client has no access to it.
 
     The path is absolute, or as in NFSv4 relative to the export with ``fsid=0``.
     """
     host, _, path = source.partition(":")
-    server = find_server(stage, node, host)
+    server = find_server(sim, node, host)
     if not server:
         return None
-    machine, address = stage.machines[server], get_source_address(stage, node, resolve(stage, node, host) or "")
-    exports = [entry for entry in list_exports(machine) if _admits(stage, server, entry.client, address)]
+    machine, address = sim.machines[server], get_source_address(sim, node, resolve(sim, node, host) or "")
+    exports = [entry for entry in list_exports(machine) if _admits(sim, server, entry.client, address)]
     roots = [entry.directory for entry in exports if {"fsid=0", "fsid=root"} & {*entry.options.split(",")}]
     for directory in (normalize_path(f"{root}/{path}") for root in (*roots, "")):
         around = [entry for entry in exports if f"{directory}/".startswith(entry.directory.rstrip("/") + "/")]

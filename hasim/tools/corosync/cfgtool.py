@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
+from hasim.cluster.corosync.conf import ConfError, NodeEntry, is_loopback
+from hasim.cluster.corosync.reload import reload_configuration
+from hasim.cluster.corosync.startup import StartupError
+from hasim.cluster.corosync.totem import can_communicate, count_links, is_link_up
+from hasim.cluster.daemons.backlog import reject_hanging_command
+from hasim.cluster.daemons.daemon_log import log_corosync
+from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.process import TERM, kill
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.backlog import reject_hanging_command
-from hasim.pacemaker.corosync.conf import ConfError, NodeEntry, is_loopback
-from hasim.pacemaker.corosync.reload import reload_configuration
-from hasim.pacemaker.corosync.startup import StartupError
-from hasim.pacemaker.corosync.totem import can_communicate, count_links, is_link_up
-from hasim.pacemaker.daemon_log import log_corosync
-from hasim.pacemaker.daemon_state import CorosyncState
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 USAGE = "corosync-cfgtool [[-i <interface ip>] [-b] -s] [-n] [-R] [-H] [-h]\n"
 
@@ -30,8 +30,8 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     if not arguments or "-h" in arguments:
         context.out(USAGE)
         return 0 if "-h" in arguments else 1
-    reject_hanging_command(context.stage, context.node, "corosync")
-    corosync = context.stage.stacks[context.node].corosync
+    reject_hanging_command(context.sim, context.node, "corosync")
+    corosync = context.sim.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Could not initialize corosync configuration API error 2")
     if sorted(set(arguments)) == ["-b", "-s"] and not context.dialect.has_corosync_2:
@@ -52,7 +52,7 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
         return 0
     if arguments[0] == "-H":
         context.out("Shutting down corosync\n")
-        kill(context.stage, context.node, corosync.pid, TERM)
+        kill(context.sim, context.node, corosync.pid, TERM)
         return 0
     if arguments[0] == "-R":
         return _reload(context)
@@ -63,27 +63,27 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
 def _reload(context: NodeContext) -> int:
     context.out("Reloading corosync.conf...\n")
     try:
-        reload_configuration(context.stage, context.node)
+        reload_configuration(context.sim, context.node)
     except (ConfError, StartupError) as error:
-        log_corosync(context.stage, context.node, "CFG", str(error))
+        log_corosync(context.sim, context.node, "CFG", str(error))
         return context.fail("Could not reload configuration. Error CS_ERR_INVALID_PARAM", 7)
     context.out("Done\n")
     return 0
 
 
 def _get_local_id(context: NodeContext, link: int = 0) -> str:
-    return context.stage.network.links[link].addresses[context.node]
+    return context.sim.network.links[link].addresses[context.node]
 
 
 def _format_legacy_links(context: NodeContext, corosync: CorosyncState) -> str:
     """Return the output of `-s` in Corosync 2."""
     text = f"Printing ring status.\nLocal node ID {corosync.node_id}\n"
-    for link in range(count_links(context.stage, context.node)):
+    for link in range(count_links(context.sim, context.node)):
         address = _get_local_id(context, link) if link else corosync.bound
         faulty = address not in context.machine.addresses and not is_loopback(address)
         if corosync.conf.links > 1:  # a ring is faulty for all as soon as a member no longer answers in it
             others = [name for name in corosync.members if name != context.node]
-            faulty = faulty or not all(is_link_up(context.stage, context.node, name, link) for name in others)
+            faulty = faulty or not all(is_link_up(context.sim, context.node, name, link) for name in others)
         state = f"Marking ringid {link} interface {address} FAULTY" if faulty else f"ring {link} active with no faults"
         text += f"RING ID {link}\n\tid\t= {address}\n\tstatus\t= {state}\n"
     return text
@@ -96,9 +96,9 @@ def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool 
     """
     knet = corosync.conf.transport == "knet"
     states = _list_nodes(context, corosync)
-    others = [context.stage.network.addresses[name] for _, name in states if name != context.node]
+    others = [context.sim.network.addresses[name] for _, name in states if name != context.node]
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
-    for link in range(count_links(context.stage, context.node)):
+    for link in range(count_links(context.sim, context.node)):
         address = _get_local_id(context, link) if link else corosync.bound if knet or not others else others[-1]
         text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {address}\n"
         if brief:
@@ -119,15 +119,15 @@ def _list_nodes(context: NodeContext, corosync: CorosyncState) -> list[tuple[int
 
 def _resolve_node(context: NodeContext, entry: NodeEntry) -> str:
     """Return the name of the node that an entry of the nodelist stands for; the entry's address may be a host name."""
-    known = context.stage.network.find_machine_name(entry.address)
-    return known or (entry.address if entry.address in context.stage.nodes else entry.name)
+    known = context.sim.network.find_machine_name(entry.address)
+    return known or (entry.address if entry.address in context.sim.nodes else entry.name)
 
 
 def _get_link_state(context: NodeContext, name: str, link: int = 0) -> str:
     if name == context.node:
         return "localhost"
-    stage, node = context.stage, context.node
-    reachable = name in stage.nodes and can_communicate(stage, node, name) and is_link_up(stage, node, name, link)
+    sim, node = context.sim, context.node
+    reachable = name in sim.nodes and can_communicate(sim, node, name) and is_link_up(sim, node, name, link)
     return "connected" if reachable else "disconnected"
 
 
@@ -137,17 +137,17 @@ def _format_nodes(context: NodeContext, corosync: CorosyncState) -> str:
     if corosync.conf.transport != "knet":  # the members only
         for node_id, name in _list_nodes(context, corosync):
             if name != context.node and _get_link_state(context, name) == "connected":
-                way = f"({context.stage.network.addresses[name]}) enabled connected mtu: 1410"
+                way = f"({context.sim.network.addresses[name]}) enabled connected mtu: 1410"
                 text += f"nodeid: {node_id} reachable\n   LINK: 0  {way}\n\n"
         return text
     for entry in corosync.conf.nodes:
         name = _resolve_node(context, entry)
         if name != context.node:
-            links = range(count_links(context.stage, context.node))
+            links = range(count_links(context.sim, context.node))
             states = [_get_link_state(context, name, link) for link in links]
             text += f"nodeid: {entry.node_id} {'reachable' if 'connected' in states else 'unreachable'}\n"
             for link, state in zip(links, states, strict=True):
-                address = context.stage.network.links[link].addresses.get(name, entry.address)
+                address = context.sim.network.links[link].addresses.get(name, entry.address)
                 text += f"   LINK: {link} udp ({_get_local_id(context, link)}->{address}) enabled {state} mtu: 1446\n"
             text += "\n"
     return text

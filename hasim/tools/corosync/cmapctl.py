@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Unsupported
+from hasim.cluster.corosync.conf import ConfSection
+from hasim.cluster.daemons.backlog import reject_hanging_command
+from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.backlog import reject_hanging_command
-from hasim.pacemaker.corosync.conf import ConfSection
-from hasim.pacemaker.daemon_state import CorosyncState
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 _NUMBERS = frozenset(
     {
@@ -31,8 +31,8 @@ def corosync_cmapctl(context: ProgramContext, arguments: list[str]) -> int:
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
-    reject_hanging_command(context.stage, context.node, "corosync")
-    corosync = context.stage.stacks[context.node].corosync
+    reject_hanging_command(context.sim, context.node, "corosync")
+    corosync = context.sim.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
     unknown = next((argument for argument in arguments if argument.startswith("-") and argument != "-g"), None)
@@ -83,7 +83,7 @@ def _iter_configured_keys(section: ConfSection, prefix: str) -> Iterator[Row]:
 def _iter_member_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row]:
     base = "runtime.totem.pg.mrp.srp.members" if context.dialect.has_corosync_2 else "runtime.members"
     for name, seen in corosync.seen.items():
-        address = context.stage.network.addresses[name]
+        address = context.sim.network.addresses[name]
         yield f"{base}.{seen.node_id}.config_version", "u64", "0"
         yield f"{base}.{seen.node_id}.ip", "str", f"r(0) ip({address}) "
         yield f"{base}.{seen.node_id}.join_count", "u32", str(seen.join_count)

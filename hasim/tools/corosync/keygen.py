@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from hashlib import sha256
 
+from hasim.cluster.corosync.conf import AUTHKEY
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.program_base import CommandUsageError, getopt
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.corosync.conf import AUTHKEY
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 ENTROPY_SECONDS = 30
 """How long the Corosync 2 tool waits for key presses unless ``-l`` is given, in seconds."""
@@ -40,11 +40,11 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
         context.out("Press keys on your keyboard to generate entropy.\n")
         context.wait(ENTROPY_SECONDS)
     context.out(f"Writing corosync key to {path}.\n")
-    seed = f"{context.node} {context.stage.time} {path}"
+    seed = f"{context.node} {context.sim.time} {path}"
     key = "".join(sha256(f"{seed} {number}".encode()).hexdigest() for number in range(bits // 512))
     folder = path.rpartition("/")[0] or "/"
     if not context.tree.is_dir(folder):
         return context.fail(f"Could not create {path}: No such file or directory")
     tree = context.tree.remove(path) if context.tree.exists(path) else context.tree
-    context.disk.change(tree.write(path, key[: bits // 8], now=context.stage.now, mode=0o400))
+    context.disk.change(tree.write(path, key[: bits // 8], now=context.sim.now, mode=0o400))
     return 0

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping
 from getopt import GetoptError, getopt
 
 from hasim.cib import Unsupported
+from hasim.cluster.corosync import qdevice
+from hasim.cluster.corosync.conf import DeviceConf
+from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.corosync import qdevice
-from hasim.pacemaker.corosync.conf import DeviceConf
-from hasim.pacemaker.daemon_state import CorosyncState
 from hasim.tools.corosync.quorumtool import format_ring_id
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 _ALGORITHMS = {"ffsplit": "Fifty-Fifty split", "lms": "LMS"}
 _EPHEMERAL_PORTS = 40000
@@ -60,8 +60,8 @@ def corosync_qdevice_tool(context: ProgramContext, arguments: list[str]) -> int:
     options = _parse_options("corosync-qdevice-tool", arguments, "Hhsvp:")
     if "-s" not in options:
         return context.fail("usage: corosync-qdevice-tool [-Hhsv] [-p qdevice_ipc_socket_path]")
-    corosync = context.stage.stacks[context.node].corosync
-    if corosync is None or corosync.conf.device is None or not qdevice.is_registered(context.stage, context.node):
+    corosync = context.sim.stacks[context.node].corosync
+    if corosync is None or corosync.conf.device is None or not qdevice.is_registered(context.sim, context.node):
         return context.fail(
             "corosync-qdevice-tool: Can't connect to QDevice socket (is QDevice running?): No such file or directory", 2
         )
@@ -74,7 +74,7 @@ def corosync_qdevice_tool(context: ProgramContext, arguments: list[str]) -> int:
         members |= {"Quorate": "Yes" if corosync.quorate else "No", "Expected votes": corosync.expected}
     net = {"Cluster name": corosync.conf.cluster_name, "QNetd host": f"{device.host}:{device.port}"}
     net |= _describe_algorithm(device)
-    net["State"] = "Connected" if qdevice.can_reach_qnetd(context.stage, context.node) else "Connect failed"
+    net["State"] = "Connected" if qdevice.can_reach_qnetd(context.sim, context.node) else "Connect failed"
     lines = ["Qdevice information", "-" * 19, *_format_rows(head, 24), "Configured node list:"]
     lines += [f"    {index}\tNode ID = {number}" for index, number in enumerate(_list_configured_ids(corosync))]
     lines += [*_format_rows(members, 24), "", "Qdevice-net information", "-" * 22, *_format_rows(net, 24)]
@@ -95,8 +95,8 @@ def corosync_qnetd_tool(context: ProgramContext, arguments: list[str]) -> int:
             "corosync-qnetd-tool: Can't connect to qnetd socket (is QNetd running?): No such file or directory", 2
         )
     clusters: dict[str, list[CorosyncState]] = {}
-    for node, stack in context.stage.stacks.items():
-        if stack.corosync is not None and qdevice.find_qnetd(context.stage, node) == context.node:
+    for node, stack in context.sim.stacks.items():
+        if stack.corosync is not None and qdevice.find_qnetd(context.sim, node) == context.node:
             clusters.setdefault(stack.corosync.conf.cluster_name, []).append(stack.corosync)
     lines = []
     if "-s" in options:
@@ -135,7 +135,7 @@ def corosync_qnetd_certutil(context: ProgramContext, arguments: list[str]) -> in
     """Accept any request, since TLS is not simulated. ``-i`` creates the file that pcs looks for."""
     context = require_node_context(context)
     if "-i" in arguments:
-        context.stage.machines[context.node] = context.machine.with_file(qdevice.QNETD_DATABASE, "", now=context.now)
+        context.sim.machines[context.node] = context.machine.with_file(qdevice.QNETD_DATABASE, "", now=context.now)
     return context.report_no_effect("a certificate of corosync-qnetd")
 
 

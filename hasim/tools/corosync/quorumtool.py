@@ -5,14 +5,14 @@ from __future__ import annotations
 from getopt import GetoptError, getopt
 
 from hasim.cib import Dialect, Unsupported
+from hasim.cluster.corosync.qdevice import is_registered
+from hasim.cluster.corosync.totem import set_expected_votes
+from hasim.cluster.corosync.votequorum import can_set_expected_votes, count_votes, list_flags
+from hasim.cluster.daemons.backlog import reject_hanging_command
+from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.backlog import reject_hanging_command
-from hasim.pacemaker.corosync.qdevice import is_registered
-from hasim.pacemaker.corosync.totem import set_expected_votes
-from hasim.pacemaker.corosync.votequorum import can_set_expected_votes, count_votes, list_flags
-from hasim.pacemaker.daemon_state import CorosyncState
-from hasim.tools.live_access import NodeContext, require_node_context
+from hasim.tools.runtime.live_access import NodeContext, require_node_context
 
 USAGE = """\
 usage: 
@@ -48,8 +48,8 @@ def corosync_quorumtool(context: ProgramContext, arguments: list[str]) -> int:
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
-    reject_hanging_command(context.stage, context.node, "corosync")
-    corosync = context.stage.stacks[context.node].corosync
+    reject_hanging_command(context.sim, context.node, "corosync")
+    corosync = context.sim.stacks[context.node].corosync
     try:
         given, _ = getopt(arguments, "amspliHfhVv:e:n:o:")
     except GetoptError as error:
@@ -98,14 +98,14 @@ def _set_expected_votes(context: NodeContext, corosync: CorosyncState, votes: in
     """Set the expected votes of all members, without a change of corosync.conf."""
     if not can_set_expected_votes(corosync, votes):
         return context.fail("Unable to set expected votes: CS_ERR_INVALID_PARAM")
-    set_expected_votes(context.stage, corosync.members, votes)
+    set_expected_votes(context.sim, corosync.members, votes)
     return 0
 
 
 def _format_status(context: NodeContext, corosync: CorosyncState) -> str:
     blocked = "" if corosync.quorate else "Activity blocked"
     ring = format_ring_id(context.dialect, corosync)
-    flags = [word for word in list_flags(corosync) if word != "Qdevice" or is_registered(context.stage, context.node)]
+    flags = [word for word in list_flags(corosync) if word != "Qdevice" or is_registered(context.sim, context.node)]
     rows = [
         "Quorum information",
         "------------------",
@@ -136,8 +136,8 @@ def format_ring_id(dialect: Dialect, corosync: CorosyncState) -> str:
 
 def _get_address(context: NodeContext, name: str) -> str:
     """Return the address that a member's Corosync is bound to."""
-    corosync = context.stage.stacks[name].corosync
-    return corosync.bound if corosync is not None else context.stage.network.addresses[name]
+    corosync = context.sim.stacks[name].corosync
+    return corosync.bound if corosync is not None else context.sim.network.addresses[name]
 
 
 def _format_members(context: NodeContext, corosync: CorosyncState, options: dict[str, str]) -> str:
@@ -168,7 +168,7 @@ def _format_device_flags(context: NodeContext, node: str) -> str:
 
     NR means that no device is registered.
     """
-    corosync = context.stage.stacks[node].corosync
-    if corosync is None or not is_registered(context.stage, node):
+    corosync = context.sim.stacks[node].corosync
+    if corosync is None or not is_registered(context.sim, node):
         return "NR"
     return "A,V,NMW" if corosync.cast else "A,NV,NMW"

@@ -5,15 +5,15 @@ from __future__ import annotations
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
+from hasim.cluster.fencing.state import FencePhase
 from hasim.linux.events import NetworkChanged
-from hasim.linux.fast_replace import replace
 from hasim.linux.process import find_pids
-from hasim.pacemaker.fencing.state import FencePhase
+from hasim.tools.common.options import Option, OptionArity, make_unsupported_options
 from hasim.tools.crm.bootstrap.dialog import HELP, Dialog, parse_options
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.live_access import LiveClusterConnection
-from hasim.tools.options import Option, OptionArity, make_unsupported_options
+from hasim.tools.runtime.live_access import LiveClusterConnection
+from hasim.util.fast_replace import replace
 
 _TESTS = (
     *(Option(f"kill-{name}", "", f"kill-{name}", help=f"kill {name}") for name in ("sbd", "corosync", "pacemakerd")),
@@ -56,7 +56,7 @@ class _CrashTest:
     def __init__(self, dialog: Dialog) -> None:
         self.dialog = dialog
         self.local = dialog.local
-        self.stage = dialog.local.context.stage
+        self.sim = dialog.local.context.sim
         self.action = dialog.get_property("stonith-action") or "reboot"
         self.timeout = parse_duration(dialog.get_property("stonith-timeout") or "60") // 1000
         self.members = [member.name for member in dialog.shell.live.members() if member.state == "member"]
@@ -67,7 +67,7 @@ class _CrashTest:
         self._begin(f"Fence node {node}")
         self.dialog.inform(f'Trying to fence node "{node}"')
         self.dialog.inform(f'Waiting {self.timeout}s for node "{node}" {self.action}...')
-        began = self.stage.time
+        began = self.sim.time
         self.local.check("crm_attribute", "-t", "status", "-N", node, "-n", "terminate", "-v", "true")
         if not self._wait_for_fencing(began):
             raise CommandError(f'Target fence node "{node}" still alive')
@@ -81,25 +81,25 @@ class _CrashTest:
             for name in others:
                 self.dialog.inform(f"Trying to temporarily block {name} communication ip")
                 self._set_blocked(name, blocked=True)
-            self._wait_for_fencing(self.stage.time)
+            self._wait_for_fencing(self.sim.time)
         finally:  # A reboot of this node also drops the firewall rules.
             for name in others:
                 self._set_blocked(name, blocked=False)
         self.dialog.inform(f"Trying to recover {', '.join(others)} communication ip")
 
     def kill_daemon(self, name: str) -> None:
-        old = find_pids(self.stage, self.local.name, name)
+        old = find_pids(self.sim, self.local.name, name)
         if not old:
             raise CommandError(f"Process {name} is not running!")
         header = self._begin(f"Force kill {name}")
         self.dialog.inform(f"Process {name}({old[0]}) is running...")
         self.dialog.inform(f'Trying to run "killall -9 {name}"')
-        report = f"{_REPORTS}/crash_test-{int(self.stage.now)}.report"
+        report = f"{_REPORTS}/crash_test-{int(self.sim.now)}.report"
         self.local.write(report, "\n".join([header, *self.dialog.shell.console.recent, ""]))
         self.local.run(f"killall -9 {name}")
         for _ in range(_RESTART_SECONDS):
             self.local.context.wait(1)
-            if new := find_pids(self.stage, self.local.name, name):
+            if new := find_pids(self.sim, self.local.name, name):
                 self.dialog.inform(f"Process {name}({new[0]}) is restarted!")
                 return
 
@@ -115,17 +115,17 @@ class _CrashTest:
         return header
 
     def _set_blocked(self, other: str, *, blocked: bool) -> None:
-        network = self.stage.network
+        network = self.sim.network
         links = [(link.cut if blocked else link.heal)(self.local.name, other) for link in network.links]
-        self.stage.network = replace(links[0], second=links[1] if network.second else None)
-        self.stage.emit(NetworkChanged(), self.local.name)
+        self.sim.network = replace(links[0], second=links[1] if network.second else None)
+        self.sim.emit(NetworkChanged(), self.local.name)
 
     def _wait_for_fencing(self, began: int) -> bool:
         """Wait for a fencing operation requested since `began` (ms) to succeed; return False on a timeout."""
         for _ in range(self.timeout):
             self.local.context.wait(1)
             try:
-                history = LiveClusterConnection(self.stage, self.local.name).fence_history()
+                history = LiveClusterConnection(self.sim, self.local.name).fence_history()
             except NotConnectedError:
                 continue
             for item in history:

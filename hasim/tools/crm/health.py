@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from hasim.cib import Unsupported
-from hasim.pacemaker.corosync.conf import PATH
+from hasim.cluster.corosync.conf import PATH
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host, connect, get_local_host, list_cluster_nodes
 from hasim.tools.crm.shell import CrmShell

@@ -9,15 +9,15 @@ from difflib import unified_diff
 
 from hasim.cib import Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cluster.corosync.conf import PATH, ConfError, parse
 from hasim.linux.machine import Machine
+from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.linux.programs.machine_context import MachineFiles
-from hasim.linux.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.linux.shell.state import CommandStreams, InputStream
-from hasim.pacemaker.corosync.conf import PATH, ConfError, parse
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.shell import CrmShell
 from hasim.tools.csync2 import copy_files
-from hasim.tools.live_access import NodeContext
+from hasim.tools.runtime.live_access import NodeContext
 
 _REFUSAL = str(Unsupported(""))
 
@@ -32,12 +32,12 @@ class Host:
     @property
     def machine(self) -> Machine:
         """The current state of the machine."""
-        return self.context.stage.machines[self.name]
+        return self.context.sim.machines[self.name]
 
     @property
     def files(self) -> MachineFiles:
         """The files of the machine."""
-        return MachineFiles(self.context.stage, self.name)
+        return MachineFiles(self.context.sim, self.name)
 
     def run(self, line: str) -> tuple[int, str]:
         """Run a shell line and return its exit status and combined output. Refusals propagate as Unsupported."""
@@ -78,7 +78,7 @@ class Host:
         """Copy those of the files and directories that exist to the other hosts."""
         for host in hosts:
             if host.name != self.name:
-                copy_files(self.context.stage, self.name, host.name, paths)
+                copy_files(self.context.sim, self.name, host.name, paths)
 
 
 def get_local_host(shell: CrmShell) -> Host:
@@ -93,9 +93,9 @@ def connect(shell: CrmShell, name: str) -> Host:
     local = get_local_host(shell)
     if name == local.name:
         return local
-    stage = local.context.stage
-    address = resolve(stage, local.name, name)
-    target = None if address is None else connect_ssh(stage, local.name, address)
+    sim = local.context.sim
+    address = resolve(sim, local.name, name)
+    target = None if address is None else connect_ssh(sim, local.name, address)
     if target is None or isinstance(target, ConnectFailure):
         raise CommandError(f'host "{name}" is unreachable: {target or "Name or service not known"}')
     return Host(local.context, target)

@@ -6,7 +6,7 @@ import shlex
 from dataclasses import dataclass, field
 
 from hasim.cib import CibError
-from hasim.linux.tty import ReplCheckpoint, Reply, TerminalInterrupt, Tty
+from hasim.linux.shell.tty import ReplCheckpoint, Reply, TerminalInterrupt, Tty
 from hasim.tools.crm.preferences import Preferences
 from hasim.tools.crm.shell import CrmShell, QuitShell
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from hasim.linux.programs.context import ProgramContext
-from hasim.tools.crmsh.diagnostics import Diagnostic, Severity
+from hasim.tools.crm.language.diagnostics import Diagnostic, Severity
 
 _COLOURS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
 

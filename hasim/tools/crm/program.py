@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import ProgramContext
-from hasim.linux.tty import TERMINAL_HINT, TerminalWait
+from hasim.linux.shell.tty import TERMINAL_HINT, TerminalWait
+from hasim.tools.common.options import Option, OptionArity, UsageError, make_unsupported_options, parse_args
+from hasim.tools.common.shadow_cib import list_shadow_names
 from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.interactive import run_interactively
+from hasim.tools.crm.language.parser.tokenizer import split_logical_lines
 from hasim.tools.crm.levels import cib
 from hasim.tools.crm.shell import CrmShell, QuitShell
-from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
-from hasim.tools.options import Option, OptionArity, UsageError, make_unsupported_options, parse_args
-from hasim.tools.shadow_cib import list_shadow_names
 
 OPTIONS = [
     Option("file", "f", "file", OptionArity.VALUE, "read commands from a file (- for standard input)"),

@@ -9,16 +9,16 @@ from hasim.cib import Cib, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
+from hasim.tools.common.shadow_cib import open_shadow
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
+from hasim.tools.crm.language.diagnostics import DiagnosticList
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.formatter.configuration import ConfigFormatter
+from hasim.tools.crm.language.normalize import normalize_cibadmin_output, normalize_for_storage
+from hasim.tools.crm.language.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
+from hasim.tools.crm.language.schema import CibSchema
 from hasim.tools.crm.message_writer import CrmMessageWriter
 from hasim.tools.crm.preferences import Preferences
-from hasim.tools.crmsh.diagnostics import DiagnosticList
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
-from hasim.tools.crmsh.normalize import normalize_cibadmin_output, normalize_for_storage
-from hasim.tools.crmsh.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
-from hasim.tools.crmsh.schema import CibSchema
-from hasim.tools.shadow_cib import open_shadow
 
 
 @dataclass

@@ -20,8 +20,8 @@ from typing import Any
 from hasim.cib import Cib, Element
 from hasim.cib.score import format_score, parse_score
 from hasim.cib.value_parsing import is_true, parse_boolean
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.crmsh.normalize import normalize_element
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.crm.language.normalize import normalize_element
 
 SET_TAGS = ("cluster_property_set", "instance_attributes", "meta_attributes", "utilization")
 _NAMELESS = frozenset(

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Set
 
 from hasim.cib import Element
-from hasim.tools.crm_resource.program import find_active_nodes
-from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
-from hasim.tools.crmsh.parser.tokenizer import tokenize
-from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.crm.language.formatter.configuration import ConfigFormatter
+from hasim.tools.crm.language.parser.tokenizer import tokenize
+from hasim.tools.crm.language.schema import CibSchema
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.config_equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
 from hasim.tools.equivalents.low_level import LowLevelGenerator, get_node_name, match_move_or_ban
+from hasim.tools.pacemaker.crm_resource.program import find_active_nodes
 
 _SET_VERBS = {
     changes.AttributeKind.PARAMETER: "param",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 
 
 class CommandLanguage(StrEnum):

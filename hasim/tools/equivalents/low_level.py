@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.edits.nvpairs import find_pairs
-from hasim.tools.crm_resource.program import find_active_nodes
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.command_generator import CommandGenerator
 from hasim.tools.equivalents.language import ShellCommand, make_command
+from hasim.tools.pacemaker.crm_resource.program import find_active_nodes
 
 _SCOPES = {
     changes.AttributeKind.RSC_DEFAULT: ["--type", "rsc_defaults"],

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.tools.crmsh.agents import get_resource_agent
-from hasim.tools.crmsh.properties import PROPERTIES
+from hasim.tools.crm.language.agents import get_resource_agent
+from hasim.tools.crm.language.properties import PROPERTIES
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.config_equivalence import is_default_meta_value
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib import Element
-from hasim.tools.crmsh.agents import AgentMetadata, get_resource_agent
+from hasim.tools.crm.language.agents import AgentMetadata, get_resource_agent
 from hasim.tools.equivalents.config_equivalence import SET_TAGS, is_plain
 from hasim.tools.equivalents.language import ShellCommand, make_command
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from hasim.cib import Dialect
-from hasim.linux.shell_quoting import quote_command
+from hasim.linux.shell.quoting import quote_command
 from hasim.tools.equivalents.pcs_releases import adapt_pcs_command
 
 CRM, PCS, LOW = "crm", "pcs", "low"

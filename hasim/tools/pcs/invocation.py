@@ -13,7 +13,7 @@ from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import bump_version
+from hasim.tools.common.cib_file import bump_version
 from hasim.tools.pcs.errors import CANNOT_CONTINUE, PcsError, PcsExit
 from hasim.tools.pcs.releases import PcsRelease
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.scheduler.remote import is_connection
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.core.scheduler.remote import is_connection
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 
 _CLONES = ("clone", "master")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import getopt
 from collections.abc import Sequence
 
-from hasim.tools.options import Option, OptionArity
+from hasim.tools.common.options import Option, OptionArity
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.releases import PcsRelease
 

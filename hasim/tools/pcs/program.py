@@ -9,7 +9,7 @@ from itertools import dropwhile
 from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.tools.cib_file import CibFile
+from hasim.tools.common.cib_file import CibFile
 from hasim.tools.pcs import command_registry
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 
 from hasim.cib import Cib, Element, parse_xml
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import MemoryFiles
+from hasim.tools.common.cib_file import MemoryFiles
 from hasim.tools.pcs.invocation import Invocation
 
 _WATCHED = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")

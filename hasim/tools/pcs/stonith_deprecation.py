@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_resource
 from hasim.tools.pcs.releases import PcsRelease

@@ -11,11 +11,12 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from hasim.cib import INFINITY
+from hasim.cluster import World
+from hasim.cluster.status import records
+from hasim.cluster.status.http_client import OK
 from hasim.i18n import translate
-from hasim.linux.drbd import SplitBrainRecord
+from hasim.linux.storage.drbd import SplitBrainRecord
 from hasim.linux.world import EventRecord
-from hasim.pacemaker import World, records
-from hasim.pacemaker.http_client import OK
 from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
 from hasim.views.cluster import ClusterView
 

@@ -8,11 +8,11 @@ from dataclasses import asdict, dataclass, replace
 from itertools import groupby, pairwise
 from typing import Any, Final
 
+from hasim.cluster import World
+from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import World
-from hasim.pacemaker.records import ClientRecord
-from hasim.session.steps import Step, replay_snapshots
+from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
 from hasim.views.animation.headline import compose_headline

@@ -11,9 +11,9 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
+from hasim.cluster import World
 from hasim.i18n import join_sentences
-from hasim.pacemaker import World
-from hasim.session.steps import Step
+from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, STEP, Caption
 from hasim.views.animation.narrative import Narrative, build_narrative

@@ -9,12 +9,12 @@ from functools import partial
 from typing import Final
 
 from hasim.cib import INFINITY, Cib, Unsupported
+from hasim.cluster.status.cluster_status import read_cib_status
 from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation
 from hasim.i18n import join_sentences, translate
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.pe_inputs import RecordedIncident, RecordedTransition
-from hasim.pacemaker.cluster_status import read_cib_status
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
 from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption, caption_failure
 from hasim.views.animation.frames import AnimationFrame, estimate_reading_time

@@ -11,11 +11,12 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
+from hasim.cluster import World
+from hasim.cluster.status import records
+from hasim.cluster.status.cluster_status import get_current_cib, get_node_cib
 from hasim.linux.machine import Machine
-from hasim.pacemaker import World, records
-from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib
-from hasim.session.inputs import FaultAction, RunAction
-from hasim.session.steps import Step
+from hasim.replay.inputs import FaultAction, RunAction
+from hasim.replay.steps import Step
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from hasim.pacemaker import World
-from hasim.pacemaker.records import AttributeRecord
-from hasim.session.steps import Step
+from hasim.cluster import World
+from hasim.cluster.status.records import AttributeRecord
+from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
 from hasim.views.animation.captions import CAUSE, SHUTDOWN_KEYS, STEP, Caption, EventCaptioner
 from hasim.views.cluster import ClusterView

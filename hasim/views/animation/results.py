@@ -11,12 +11,13 @@ from functools import partial
 from itertools import combinations
 from typing import Final
 
+from hasim.cluster import Simulation, World
+from hasim.cluster.corosync.totem import count_links, is_link_up
+from hasim.cluster.daemons import events
+from hasim.cluster.status.cluster_status import read_statuses
+from hasim.cluster.status.http_client import INTERVAL, OK, find_client_outages
+from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
-from hasim.pacemaker import MutableCluster, World, events
-from hasim.pacemaker.cluster_status import read_statuses
-from hasim.pacemaker.corosync.totem import count_links, is_link_up
-from hasim.pacemaker.http_client import INTERVAL, OK, find_client_outages
-from hasim.pacemaker.records import ClientRecord
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
 from hasim.views.animation.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
@@ -189,10 +190,10 @@ def _has_spare_link(narrative: Narrative) -> bool:
     faults = [caption.key for caption in narrative.captions if caption.key.endswith(".link")]
     if not faults or faults[-1] not in ("fault.cut.link", "fault.unplug.link"):
         return False
-    stage = MutableCluster(narrative.steps[-1].world)
+    sim = Simulation(narrative.steps[-1].world)
     nodes = [node.name for node in narrative.last.nodes if node.quorate is not None]
     return len(nodes) > 1 and all(
-        any(is_link_up(stage, node, other, link) for link in range(count_links(stage, node)))
+        any(is_link_up(sim, node, other, link) for link in range(count_links(sim, node)))
         for node, other in combinations(nodes, 2)
     )
 

@@ -10,10 +10,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
+from hasim.core.roles import Role
+from hasim.core.scheduler import schedule, unpack_cluster
 from hasim.explain.remedies import find_remedies
 from hasim.explain.remedies.changes import combine_edits
-from hasim.pacemaker.scheduler import schedule, unpack_cluster
-from hasim.pacemaker.scheduler.roles import Role
 from tests.explain.remedies.oracle import simulate_placement
 from tests.support import require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings

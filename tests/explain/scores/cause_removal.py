@@ -10,12 +10,12 @@ from collections.abc import Iterable
 
 from hasim.cib import Cib, Element
 from hasim.cib.score import add
+from hasim.core.resource import Resource
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseKind, ScoreCause, sum_of
 from hasim.explain import ScoreBreakdown
 from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import iter_lineage
-from hasim.pacemaker.scheduler.resource import Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, sum_of
-from hasim.pacemaker.scheduler.working_set import WorkingSet
 
 CONSTRAINTS = (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.DEPENDENT, CauseKind.TICKET)
 

@@ -7,9 +7,9 @@ from itertools import product
 import pytest
 
 from hasim import Session
+from hasim.core.scores import CauseKind, sum_of
 from hasim.explain import break_down_score, list_scores
 from hasim.i18n import LANGUAGES, translate
-from hasim.pacemaker.scheduler.scores import CauseKind, sum_of
 
 FAILED_OVER = 3
 

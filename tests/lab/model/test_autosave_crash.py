@@ -16,7 +16,8 @@ import pytest
 from hasim.lab import Board
 from hasim.lab.model import autosave as autosave_place
 from hasim.lab.model.autosave import is_prefix_of
-from hasim.session import Session, autosave_journal
+from hasim.replay import autosave_journal
+from hasim.session import Session
 
 pytestmark = [
     pytest.mark.slow,

@@ -11,8 +11,8 @@ from hasim.lab.dock import DOCK
 from hasim.lab.model.lecture import parse_scenes
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCUTS
 from hasim.lab.panels.tabs import PANELS
+from hasim.replay.inputs import SessionError
 from hasim.session import Session
-from hasim.session.inputs import SessionError
 from tests.lab.board_inspection import get_items, get_widget_states
 
 KILL = "kill -9 $(cat /var/run/httpd/httpd.pid)"

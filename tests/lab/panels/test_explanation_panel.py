@@ -5,6 +5,8 @@ from html import unescape
 
 import pytest
 
+from hasim.core.scheduler import schedule
+from hasim.core.scores import CauseDetail
 from hasim.explain import describe_fact
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.reason_text import get_reason_key
@@ -13,8 +15,6 @@ from hasim.explain.scores import compare_scores, list_primitives
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer
-from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.scores import CauseDetail
 from hasim.session import Session
 from tests.support.scheduler_inputs import NOW
 from tests.support.score_corpus import corpus

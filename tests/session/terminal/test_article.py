@@ -1,7 +1,7 @@
 """The tutorial can be performed in two terminals alone."""
 
 from hasim import Session
-from hasim.session.terminal import EditorMode, PromptMode, RunningMode, Terminal
+from hasim.replay.terminal import EditorMode, PromptMode, RunningMode, Terminal
 from tests.session.terminal.article import DIALECT, NODES, SCENARIO, STEPS, Edit, Expect, Interrupt, Type
 
 

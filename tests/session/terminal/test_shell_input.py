@@ -2,8 +2,8 @@
 
 import pytest
 
+from hasim.replay.terminal.shell_input import LineCompletion, complete_line
 from hasim.session import Session
-from hasim.session.terminal.shell_input import LineCompletion, complete_line
 
 
 @pytest.fixture(scope="module")

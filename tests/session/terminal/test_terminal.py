@@ -7,8 +7,8 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
 from hasim import Session
+from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 from hasim.session import SessionError
-from hasim.session.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
 SHELL = PromptMode("[root@node1 ~]# ")
 CONFIGURE = PromptMode("crm(live/node1)configure# ")

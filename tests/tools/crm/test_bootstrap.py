@@ -7,7 +7,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.session.terminal import Terminal
+from hasim.replay.terminal import Terminal
 
 NODES = ["ash", "elm", "oak"]
 VIP = "10.7.0.50"

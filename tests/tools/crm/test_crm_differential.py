@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 import pytest
 
-from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
+from hasim.tools.crm.language.parser.tokenizer import split_logical_lines
 from tests.support import generate_seeds, require_shared
 from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls
 from tests.support.digest_file import DigestFile

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
-from hasim.linux.tty import TERMINAL_HINT
+from hasim.linux.shell.tty import TERMINAL_HINT
 from hasim.session import Session
 from tests.support import require_program
 from tests.support.crm_oracle import get_real_crm

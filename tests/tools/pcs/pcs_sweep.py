@@ -13,7 +13,7 @@ from difflib import unified_diff
 from pathlib import Path
 
 from hasim.cib import Unsupported, write_xml
-from hasim.tools.cib_file import MemoryFiles
+from hasim.tools.common.cib_file import MemoryFiles
 from tests.support.pcs_fuzzer import generate_sequence
 from tests.support.pcs_oracle import PcsOutput, RealPcs, run_simulated
 

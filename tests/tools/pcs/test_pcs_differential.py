@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 
 import pytest
 
-from hasim.tools.cib_file import MemoryFiles
+from hasim.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.digest_file import DigestFile
 from tests.support.pcs_extra_sequences import SECTIONS

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import pytest
 
 from hasim import Session
-from hasim.session.terminal import Terminal
+from hasim.replay.terminal import Terminal
 
 NODES = ("ash", "elm", "oak")
 AUTH = "pcs host auth ash elm -u hacluster -p acorn"

@@ -10,9 +10,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from hasim.cib import Unsupported
-from hasim.tools.cib_file import CibFile
+from hasim.tools.common.cib_file import CibFile
 from tests.support import oracle_cache, require_program
-from tests.tools.low_level.harness import run
+from tests.tools.pacemaker.harness import run
 
 __all__ = ["WAYS", "named", "screen_difference"]
 

@@ -22,7 +22,7 @@ from tests.support import ROOT, list_recordings
 from tests.support.cib_strategies import clusters, make_settings
 from tests.support.crm_oracle import CrmCall, compare_calls, find_crash_site, has_crashed
 from tests.support.schema_cibs import generate_cib, list_schemas
-from tests.tools.low_level.cib_changes import changed
+from tests.tools.pacemaker.cib_changes import changed
 from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
 
 __all__ = ["OutputMismatch", "differences"]

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Dialect, Unsupported
-from hasim.tools.cib_file import CibFile
+from hasim.tools.common.cib_file import CibFile
 from tests.support import RECORDINGS, list_recordings
 from tests.support.digest_file import DigestFile
-from tests.tools.low_level.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
+from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
 
 FAILED_AT = NOW - 300
 RECORDED_AT = 1_795_344_300

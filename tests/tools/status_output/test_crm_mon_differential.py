@@ -8,7 +8,7 @@ import pytest
 
 from tests.support import ROOT, generate_seeds, list_recordings, require_program
 from tests.support.digest_file import DigestFile
-from tests.tools.low_level.harness import run
+from tests.tools.pacemaker.harness import run
 from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
 from tests.tools.status_output.output_sweep import differences
 

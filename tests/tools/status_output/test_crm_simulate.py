@@ -12,8 +12,8 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cli import main
-from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
-from hasim.tools.options import UsageError, parse_args
+from hasim.tools.common.options import UsageError, parse_args
+from hasim.tools.pacemaker.crm_simulate.options import TOOL, SimulateOptions
 from tests.support import ROOT, list_recordings
 from tests.support.scheduler_oracle import run_simulated
 

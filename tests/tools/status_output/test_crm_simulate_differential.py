@@ -20,7 +20,7 @@ import pytest
 from hasim.cib import Element, parse_xml
 from tests.support import oracle_cache, require_program, require_shared
 from tests.support.digest_file import DigestFile
-from tests.tools.low_level import tool_sequences
+from tests.tools.pacemaker import tool_sequences
 from tests.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, normalize_output
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}

@@ -8,8 +8,8 @@ import pytest
 
 from hasim.i18n import LANGUAGES
 from hasim.lab.lesson.demo import list_demos
+from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
-from hasim.session.inputs import parse_session_file
 from hasim.views.animation import build_headline
 from tests.support.caption_oracle import check_narration
 from tests.support.input_strategies import Data

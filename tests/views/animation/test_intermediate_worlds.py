@@ -3,8 +3,8 @@
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from hasim.replay.steps import replay_snapshots
 from hasim.session import Session
-from hasim.session.steps import replay_snapshots
 
 INPUTS = (
     {"at": "node1", "run": "pkill -9 httpd"},

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
 from hasim.cib import Unsupported
-from hasim.linux.fast_replace import replace
 from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.distributions import FOREIGN_NAMES, get_package_name
@@ -20,6 +19,7 @@ from hasim.linux.programs.real_names import is_within_one_edit
 from hasim.linux.services import systemd
 from hasim.linux.services.servers.lifecycle import describe_placeholder
 from hasim.linux.services.unitfile import LOCAL, VENDOR
+from hasim.util.fast_replace import replace
 
 _SECONDS_PER_PACKAGE = 0.5
 _REPOSITORY_PACKAGE = re.compile(r".*-(release|repo|keyring)(-.*)?")
@@ -110,7 +110,7 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
     if skipped:
         context.report_notice(f"skipping what is not in this simulation's package catalog: {' '.join(skipped)}")
         names = context.machine.skipped_packages.union(skipped)
-        context.stage.machines[context.node] = replace(context.machine, skipped_packages=names)
+        context.sim.machines[context.node] = replace(context.machine, skipped_packages=names)
     return selection
 
 
@@ -184,13 +184,13 @@ def install_packages(context: MachineContext, packages: Sequence[Package]) -> No
     """Install packages, and enable and start the services that their scripts would."""
     for package in packages:
         context.wait(_SECONDS_PER_PACKAGE)
-        context.stage.machines[context.node] = manager.add_package(context.machine, package, context.now)
-    systemd.reload(context.stage, context.node)
+        context.sim.machines[context.node] = manager.add_package(context.machine, package, context.now)
+    systemd.reload(context.sim, context.node)
     for unit in (unit for package in packages for unit in package.started):
         link = f"{LOCAL}/multi-user.target.wants/{unit}"
         if context.tree.find(link, follow=False) is None:
             context.disk.change(context.tree.link(link, f"{VENDOR}/{unit}", now=context.now))
-        systemd.start(context.stage, context.node, unit)
+        systemd.start(context.sim, context.node, unit)
         context.wait_for_jobs([unit])
         context.err(describe_placeholder(context.machine, unit))
 
@@ -201,7 +201,7 @@ def remove_packages(context: MachineContext, packages: Sequence[Package], *, pur
         context.wait(_SECONDS_PER_PACKAGE)
         for unit in (path.removeprefix(f"{VENDOR}/") for path in package.files if path.startswith(VENDOR)):
             if context.machine.is_active(unit):
-                systemd.stop(context.stage, context.node, unit)
+                systemd.stop(context.sim, context.node, unit)
                 context.wait_for_jobs([unit])
-        context.stage.machines[context.node] = manager.remove_package(context.machine, package, purge=purge)
-    systemd.reload(context.stage, context.node)
+        context.sim.machines[context.node] = manager.remove_package(context.machine, package, purge=purge)
+    systemd.reload(context.sim, context.node)

@@ -39,7 +39,7 @@ def lvmconf(context: MachineContext, arguments: list[str]) -> int:
         "use_lvmetad": "0" if parsed.has("enable-halvm", "enable-cluster") else "1",
     }
     for name, value in settings.items():
-        context.stage.machines[context.node] = write_setting(context.machine, name, value, context.now)
+        context.sim.machines[context.node] = write_setting(context.machine, name, value, context.now)
     return 0
 
 
@@ -68,8 +68,8 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
         context.out(f"Login to [iface: default, target: {target}, portal: {portal.replace(':', ',')}] successful.\n")
     elif not parsed.has("n", "name"):
         context.out(f"{portal},1 {target}\n")
-    context.stage.machines[context.node] = machine
-    disks = " and ".join(disk for disk in SHARED if context.stage.storage.is_shared(disk)) or "none"
+    context.sim.machines[context.node] = machine
+    disks = " and ".join(disk for disk in SHARED if context.sim.storage.is_shared(disk)) or "none"
     return context.report_no_effect(f"iSCSI (disks that all nodes share already: {disks})")
 
 
@@ -80,7 +80,7 @@ def dlm_tool(context: MachineContext, arguments: list[str]) -> int:
         raise Unsupported(f"dlm_tool {' '.join(arguments)}")
     if not context.machine.processes.find_by_name("dlm_controld"):
         return context.fail("cannot connect to dlm_controld")
-    storage = context.stage.storage
+    storage = context.sim.storage
     mounted = (storage.get_volume(mount.place) for (node, _), mount in storage.attached.items() if node == context.node)
     names = [volume.options["table"].partition(":")[2] for volume in mounted if volume.options.get("table")]
     names += [f"lvm_{lock}" for lock in sorted(get_locks(context.machine)) if "=" not in lock]

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from hasim.cib import Unsupported
-from hasim.linux import drbd
-from hasim.linux.mount_table import MountEntry, is_block_device, list_mounts
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.programs.storage.drbd import format_proc_drbd
 from hasim.linux.programs.storage.filesystems import make_uuid
+from hasim.linux.storage import drbd
 from hasim.linux.storage.device_paths import (
     can_reach,
     explain_missing_disk,
@@ -23,6 +22,7 @@ from hasim.linux.storage.device_paths import (
 )
 from hasim.linux.storage.disks import DISKS, LVM_MEMBER, Volume
 from hasim.linux.storage.lvm import is_active
+from hasim.linux.storage.mount_table import MountEntry, is_block_device, list_mounts
 
 _MAX_INDENT = 16
 """Ends the tree if an edited DRBD configuration stacks a device on itself."""
@@ -30,9 +30,9 @@ _MAX_INDENT = 16
 
 def _list_children(context: MachineContext, path: str) -> list[tuple[str, str]]:
     """Return the path and type of the partitions, logical volumes and DRBD devices on a device."""
-    machine, storage = context.machine, context.stage.storage
+    machine, storage = context.machine, context.sim.storage
     children = [(part, "part") for part in storage.list_partitions(context.node, path)]
-    key = get_volume_key(context.stage, context.node, path)
+    key = get_volume_key(context.sim, context.node, path)
     for group in storage.groups.values():
         if key == next(iter(group.places)):
             names = (name for name in group.volumes if is_active(machine, group, name))
@@ -70,10 +70,10 @@ def _print_table(context: MachineContext, rows: Sequence[Sequence[str]]) -> None
 
 
 def _read_signature(context: MachineContext, path: str) -> Volume:
-    stage, node = context.stage, context.node
-    if use := get_system_mounts(stage, node).get(path):
+    sim, node = context.sim, context.node
+    if use := get_system_mounts(sim, node).get(path):
         return Volume("xfs" if use.startswith("/") else "swap", make_uuid(path))
-    return read_volume(stage, node, path) if can_reach(stage, node, get_volume_key(stage, node, path)) else Volume()
+    return read_volume(sim, node, path) if can_reach(sim, node, get_volume_key(sim, node, path)) else Volume()
 
 
 @command("lsblk")
@@ -84,7 +84,7 @@ def lsblk(context: MachineContext, arguments: list[str]) -> int:
     chosen = parsed.get("o", usual).upper()
     columns = (f"{usual},{chosen[1:]}" if chosen.startswith("+") else chosen).split(",")
     places = {resolve_device(context.machine, mount.device): mount.directory for mount in list_mounts(context.machine)}
-    places |= get_system_mounts(context.stage, context.node)
+    places |= get_system_mounts(context.sim, context.node)
     devices = _list_devices(context)
     if parsed.operands:
         kinds = {path: kind for _, path, kind in devices}
@@ -99,7 +99,7 @@ def lsblk(context: MachineContext, arguments: list[str]) -> int:
         volume = _read_signature(context, path)
         cells = {
             "NAME": mark + (path if "p" in parsed else path.rpartition("/")[2]),
-            "SIZE": _format_size(get_size(context.stage, context.node, path)),
+            "SIZE": _format_size(get_size(context.sim, context.node, path)),
             "TYPE": kind,
             "FSTYPE": volume.fstype,
             "LABEL": volume.label,
@@ -137,7 +137,7 @@ def blkid(context: MachineContext, arguments: list[str]) -> int:
 
 def _list_all_mounts(context: MachineContext) -> list[MountEntry]:
     """Return the mounts of the operating system and those made since the boot, with resolved device paths."""
-    system = get_system_mounts(context.stage, context.node)
+    system = get_system_mounts(context.sim, context.node)
     mounts = [MountEntry(device, use, "xfs") for device, use in system.items() if use.startswith("/")]
     for entry in list_mounts(context.machine):
         device = resolve_device(context.machine, entry.device) if entry.device.startswith("/") else entry.device
@@ -153,7 +153,7 @@ def format_proc_file(context: MachineContext, path: str) -> str | None:
         devices = (device for _, device, _ in _list_devices(context) if device.startswith("/dev/sd"))
         rows = (
             f"{8:>4} {16 * (ord(name[2]) - ord('a')) + int(name[3:] or 0):>7} {size * 1024:>10} {name}\n"
-            for name, size in ((device[5:], get_size(context.stage, context.node, device)) for device in devices)
+            for name, size in ((device[5:], get_size(context.sim, context.node, device)) for device in devices)
         )
         return "major minor  #blocks  name\n\n" + "".join(rows)
     return format_proc_drbd(context) if path == "/proc/drbd" and "drbd" in context.machine.modules else None
@@ -167,7 +167,7 @@ def df(context: MachineContext, arguments: list[str]) -> int:
     mounts = [_find_containing_mount(context, mounts, operand) for operand in parsed.operands] or mounts
     rows = [("Filesystem", "Type", " Size", "Mounted on")]
     for entry in mounts:
-        size = get_size(context.stage, context.node, entry.device) if entry.device.startswith("/dev/") else 0
+        size = get_size(context.sim, context.node, entry.device) if entry.device.startswith("/dev/") else 0
         rows.append((entry.device, entry.fstype, f"{_format_size(size):>5}", entry.directory))
     _print_table(context, [row if "T" in parsed else (row[0], *row[2:]) for row in rows])
     return 0

@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Unsupported
-from hasim.linux import drbd
-from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY, DrbdReplica
-from hasim.linux.drbd_config import DrbdConfigError, DrbdResource, read_resources
-from hasim.linux.fast_replace import replace
-from hasim.linux.mount_table import is_block_device, list_mounts
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.programs.storage.partitions import report_local_disk
+from hasim.linux.storage import drbd
 from hasim.linux.storage.device_paths import explain_missing_disk, get_size, is_drbd_in_use, is_in_use, resolve_device
+from hasim.linux.storage.drbd import DOWN, PRIMARY, SECONDARY, DrbdReplica
+from hasim.linux.storage.drbd_config import DrbdConfigError, DrbdResource, read_resources
 from hasim.linux.storage.layout import list_shared_disks, make_local
+from hasim.linux.storage.mount_table import is_block_device, list_mounts
+from hasim.util.fast_replace import replace
 
 _FAILED = 17
 """The exit status for a change that the device refuses."""
@@ -80,7 +80,7 @@ def _get_replica(context: MachineContext, name: str) -> DrbdReplica:
 
 
 def _store(context: MachineContext, name: str, copy: DrbdReplica) -> None:
-    drbd.store(context.stage, context.node, name, copy)
+    drbd.store(context.sim, context.node, name, copy)
 
 
 def _has_metadata(context: MachineContext, name: str) -> bool:
@@ -99,13 +99,13 @@ def _create(context: MachineContext, name: str, options: frozenset[str]) -> int:
         if not is_block_device(context.machine, device):
             hint = explain_missing_disk(context.machine, device)
             return context.fail(f"open({device}) failed: No such file or directory{hint}", 20)
-        if is_in_use(context.stage, context.node, device):
+        if is_in_use(context.sim, context.node, device):
             return context.fail(f"open({device}) failed: Device or resource busy", 20)
-        for disk in list_shared_disks(context.stage, context.node, device):
-            make_local(context.stage, context.node, disk)
+        for disk in list_shared_disks(context.sim, context.node, device):
+            make_local(context.sim, context.node, disk)
             report_local_disk(context, disk)
     context.out("initializing activity log\nWriting meta data...\nNew drbd meta data block successfully created.\n")
-    context.stage.machines[context.node] = drbd.create(context.machine, name, context.now)
+    context.sim.machines[context.node] = drbd.create(context.machine, name, context.now)
     if "fence-peer" in config.options:
         context.report_notice("DRBD's handlers are not run, so fence-peer adds no constraint in this simulation")
     return 0
@@ -114,7 +114,7 @@ def _create(context: MachineContext, name: str, options: frozenset[str]) -> int:
 def _up(context: MachineContext, name: str, options: frozenset[str]) -> int:
     if not _has_metadata(context, name):
         return context.fail(f"{name}: Failure: (119) No valid meta-data signature found.", 10)
-    drbd.bring_up(context.stage, context.node, name)
+    drbd.bring_up(context.sim, context.node, name)
     return 0
 
 
@@ -130,7 +130,7 @@ def _tune(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 
 def _is_busy(context: MachineContext, name: str) -> bool:
-    return is_drbd_in_use(context.stage, context.node, name)
+    return is_drbd_in_use(context.sim, context.node, name)
 
 
 def _down(context: MachineContext, name: str, options: frozenset[str]) -> int:
@@ -145,17 +145,17 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
     copy = _get_replica(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: Failure: (158) Unknown resource", 10)
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.synchronize(context.sim, context.node, name)
     copy = _get_replica(context, name)
-    if drbd.has_conflicting_primary(context.stage, context.node, name):
+    if drbd.has_conflicting_primary(context.sim, context.node, name):
         return _refuse(context, name, "(-1) Multiple primaries not allowed by config")
     if not copy.fresh and not options & {"force", "overwrite-data-of-peer", "o"}:
         return _refuse(context, name, "(-2) Need access to UpToDate data")
     if not copy.fresh:
         newest = max(copy.generations) + 1
         _store(context, name, replace(copy, fresh=True, generations=(*copy.generations, newest)))
-    drbd.set_role(context.stage, context.node, name, PRIMARY)
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.set_role(context.sim, context.node, name, PRIMARY)
+    drbd.synchronize(context.sim, context.node, name)
     return 0
 
 
@@ -163,7 +163,7 @@ def _secondary(context: MachineContext, name: str, options: frozenset[str]) -> i
     if _is_busy(context, name):
         return _refuse(context, name, "(-12) Device is held open by someone")
     if _get_replica(context, name).role == PRIMARY:
-        drbd.set_role(context.stage, context.node, name, SECONDARY)
+        drbd.set_role(context.sim, context.node, name, SECONDARY)
     return 0
 
 
@@ -174,10 +174,10 @@ def _connect(context: MachineContext, name: str, options: frozenset[str]) -> int
     if "discard-my-data" in options:
         if copy.role == PRIMARY:
             return context.fail(f"{name}: Failure: (123) --discard-my-data not allowed when primary.", 10)
-        drbd.discard(context.stage, context.node, name)
+        drbd.discard(context.sim, context.node, name)
     elif copy.alone:
         _store(context, name, replace(copy, alone=False))
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.synchronize(context.sim, context.node, name)
     return 0
 
 
@@ -187,22 +187,22 @@ def _disconnect(context: MachineContext, name: str, options: frozenset[str]) -> 
 
 
 def _invalidate(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    drbd.discard(context.stage, context.node, name)
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.discard(context.sim, context.node, name)
+    drbd.synchronize(context.sim, context.node, name)
     return 0
 
 
 def _invalidate_remote(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    for peer in drbd.list_connected_peers(context.stage, context.node, name):
-        drbd.discard(context.stage, peer, name)
-    drbd.synchronize(context.stage, context.node, name)
+    for peer in drbd.list_connected_peers(context.sim, context.node, name):
+        drbd.discard(context.sim, peer, name)
+    drbd.synchronize(context.sim, context.node, name)
     return 0
 
 
 def _require_peer(context: MachineContext, name: str, options: frozenset[str]) -> int:
     """Succeed if a peer is connected. Connected replicas are always identical here."""
-    drbd.synchronize(context.stage, context.node, name)
-    if drbd.list_connected_peers(context.stage, context.node, name):
+    drbd.synchronize(context.sim, context.node, name)
+    if drbd.list_connected_peers(context.sim, context.node, name):
         return 0
     return _refuse(context, name, "(-15) Need a connection to start verify or resync")
 
@@ -214,7 +214,7 @@ def _verify(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 
 def _wait(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    if not drbd.list_connected_peers(context.stage, context.node, name):
+    if not drbd.list_connected_peers(context.sim, context.node, name):
         raise Unsupported("waiting for a DRBD peer that is not connected")
     return _require_peer(context, name, options)
 
@@ -223,11 +223,9 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
     """Mark two new, empty replicas as synchronized."""
     if "clear-bitmap" not in options:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
-    for node in (context.node, *drbd.list_connected_peers(context.stage, context.node, name)):
-        copy = drbd.load(context.stage.machines[node], name)
-        context.stage.machines[node] = drbd.save(
-            context.stage.machines[node], name, replace(copy, fresh=True), context.now
-        )
+    for node in (context.node, *drbd.list_connected_peers(context.sim, context.node, name)):
+        copy = drbd.load(context.sim.machines[node], name)
+        context.sim.machines[node] = drbd.save(context.sim.machines[node], name, replace(copy, fresh=True), context.now)
     return 0
 
 
@@ -236,8 +234,8 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 def _list_peer_hosts(context: MachineContext, name: str) -> list[str]:
     """List the other hosts in the resource's ``on NAME`` sections."""
-    hosts = _get_config(context, name).peers or [host for host in context.stage.machines if host != context.node]
-    nodes = {node.partition(".")[0]: node for node in context.stage.machines}
+    hosts = _get_config(context, name).peers or [host for host in context.sim.machines if host != context.node]
+    nodes = {node.partition(".")[0]: node for node in context.sim.machines}
     return [nodes.get(host.partition(".")[0], host) for host in hosts]
 
 
@@ -245,13 +243,13 @@ def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
     copy = _get_replica(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: No such resource", 10)
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.synchronize(context.sim, context.node, name)
     copy = _get_replica(context, name)
     context.out(f"{name} role:{copy.role}\n  disk:{copy.disk_state}\n")
-    linked = drbd.list_connected_peers(context.stage, context.node, name)
+    linked = drbd.list_connected_peers(context.sim, context.node, name)
     for peer in _list_peer_hosts(context, name):
         if peer in linked:
-            other = drbd.load(context.stage.machines[peer], name)
+            other = drbd.load(context.sim.machines[peer], name)
             context.out(f"  {peer} role:{other.role}\n    peer-disk:{other.disk_state}\n")
         else:
             context.out(f"  {peer} connection:{'StandAlone' if copy.alone else 'Connecting'}\n")
@@ -261,10 +259,10 @@ def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 def _query_states(context: MachineContext, name: str) -> tuple[str, str, str]:
     """Return the connection state, and the roles and disk states in the form ``local/peer``."""
-    drbd.synchronize(context.stage, context.node, name)
+    drbd.synchronize(context.sim, context.node, name)
     own = _get_replica(context, name)
-    linked = drbd.list_connected_peers(context.stage, context.node, name)
-    peers = [drbd.load(context.stage.machines[peer], name) for peer in linked]
+    linked = drbd.list_connected_peers(context.sim, context.node, name)
+    peers = [drbd.load(context.sim.machines[peer], name) for peer in linked]
     waiting = "Connecting" if drbd.has_version_9(context.machine) else "WFConnection"
     return (
         "Connected" if peers else "StandAlone" if own.alone else waiting,
@@ -345,7 +343,7 @@ def drbd_overview(context: MachineContext, arguments: list[str]) -> int:
         states = (DOWN, ".", ".") if _get_replica(context, name).role == DOWN else _query_states(context, name)
         for volume in config.volumes:
             mount = mounts.get(volume.device)
-            size = get_size(context.stage, context.node, volume.device)
+            size = get_size(context.sim, context.node, volume.device)
             use = f" {mount.directory} {mount.fstype} {size}M" if mount else ""
             minor = volume.device.removeprefix("/dev/drbd")
             context.out(f"{minor:>2}:{name}/{volume.number}  {' '.join(states)}{use}\n")

@@ -7,8 +7,6 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
-from hasim.linux.drbd import open_device
-from hasim.linux.mount_table import MountEntry, find_mount, is_block_device, is_local, list_mounts, list_submounts
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.programs.storage.partitions import claim_device, read_answers
@@ -25,7 +23,16 @@ from hasim.linux.storage.device_paths import (
     resolve_device,
 )
 from hasim.linux.storage.disks import PartitionTable, Volume
+from hasim.linux.storage.drbd import open_device
 from hasim.linux.storage.layout import read_used_table, write_table
+from hasim.linux.storage.mount_table import (
+    MountEntry,
+    find_mount,
+    is_block_device,
+    is_local,
+    list_mounts,
+    list_submounts,
+)
 from hasim.linux.storage.mounting import MountError, find_holders, read_fstab, unmount
 
 if TYPE_CHECKING:
@@ -73,7 +80,7 @@ def _options(options: list[tuple[str, str]]) -> str:
 def _mount(context: MachineContext, operands: list[str], kind: str, options: str) -> int:
     device, directory = operands[0], context.resolve_path(operands[1])
     if device.startswith(("UUID=", "LABEL=")):
-        device = mounting.find_tagged_device(context.stage, context.node, device)
+        device = mounting.find_tagged_device(context.sim, context.node, device)
         if not device:
             return context.fail(f"mount: {operands[1]}: can't find {operands[0]}.", 1)
     kind = kind or ("nfs" if ":" in device else "none" if "bind" in options.split(",") else "auto")
@@ -83,7 +90,7 @@ def _mount(context: MachineContext, operands: list[str], kind: str, options: str
         raise Unsupported(f"mount of {kind if ':' in device else 'a directory'}: {device}")
     try:
         attach = mounting.mount_nfs if kind in mounting.NFS_TYPES else mounting.mount
-        attach(context.stage, context.node, MountEntry(device, directory, kind, options))
+        attach(context.sim, context.node, MountEntry(device, directory, kind, options))
     except MountError as error:
         return context.fail(f"mount: {operands[1]}: {error}", _FAILED)
     return 0
@@ -113,7 +120,7 @@ def _unmount(context: MachineContext, name: str, *, lazy: bool) -> int:
     if busy and not lazy:
         return context.fail(f"umount: {name}: target is busy.", _FAILED)
     for entry in (*reversed(inside), mount):
-        unmount(context.stage, context.node, entry)
+        unmount(context.sim, context.node, entry)
     return 0
 
 
@@ -124,7 +131,7 @@ def make_uuid(seed: str) -> str:
 
 
 def format_device(
-    stage: MutableWorld,
+    sim: MutableWorld,
     node: str,
     device: str,
     fstype: str,
@@ -133,10 +140,10 @@ def format_device(
     options: Mapping[str, str] | None = None,
 ) -> str:
     """Create an empty file system on a device and return its UUID."""
-    key = get_volume_key(stage, node, device)
-    uuid = make_uuid(f"{key}|{fstype}|{stage.time}")
-    stage.storage = stage.storage.with_volume(key, Volume(fstype, uuid, label, options=options or {}))
-    close_device(stage, node, device)
+    key = get_volume_key(sim, node, device)
+    uuid = make_uuid(f"{key}|{fstype}|{sim.time}")
+    sim.storage = sim.storage.with_volume(key, Volume(fstype, uuid, label, options=options or {}))
+    close_device(sim, node, device)
     return uuid
 
 
@@ -149,22 +156,22 @@ def _validate_device(context: MachineContext, name: str, device: str, force: boo
     if not is_block_device(context.machine, path):
         hint = explain_missing_disk(context.machine, device)
         raise CommandUsageError(f"{name}: {device}: No such file or directory{hint}")
-    if is_in_use(context.stage, context.node, path) or is_system(path):
+    if is_in_use(context.sim, context.node, path) or is_system(path):
         raise CommandUsageError(f"{name}: {device} contains a mounted filesystem")
-    if not can_reach(context.stage, context.node, get_volume_key(context.stage, context.node, path)):
+    if not can_reach(context.sim, context.node, get_volume_key(context.sim, context.node, path)):
         raise CommandUsageError(f"{name}: {device}: Input/output error")
-    if not force or not read_volume(context.stage, context.node, path).fstype:
+    if not force or not read_volume(context.sim, context.node, path).fstype:
         claim_device(context, path)
-    existing = read_volume(context.stage, context.node, path).fstype
+    existing = read_volume(context.sim, context.node, path).fstype
     if existing and not force:
         text = f"{device} appears to contain an existing filesystem ({existing})."
         raise CommandUsageError(f"{name}: {text}\n{name}: Use the -f option to force overwrite.")
-    if not open_device(context.stage, context.node, path):
+    if not open_device(context.sim, context.node, path):
         raise CommandUsageError(f"{name}: {device}: Read-only file system")
-    if context.machine.os.name and context.stage.storage.list_partitions(context.node, path):
-        if read_used_table(context.stage, context.node, path).partitions and not force:
+    if context.machine.os.name and context.sim.storage.list_partitions(context.node, path):
+        if read_used_table(context.sim, context.node, path).partitions and not force:
             raise CommandUsageError(f"{name}: {device} appears to contain a partition table.")
-        write_table(context.stage, context.node, path, PartitionTable())
+        write_table(context.sim, context.node, path, PartitionTable())
     return path
 
 
@@ -176,8 +183,8 @@ def mkfs_xfs(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("no device name given in argument list")
     device = parsed.operands[0]
     path = _validate_device(context, "mkfs.xfs", device, "f" in parsed)
-    format_device(context.stage, context.node, path, "xfs", label=parsed.get("L"))
-    blocks = get_size(context.stage, context.node, path) * 1024 * 1024 // _BLOCK
+    format_device(context.sim, context.node, path, "xfs", label=parsed.get("L"))
+    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK
     context.out(f"meta-data={device:<22} isize=512    agcount=4, agsize={-(-blocks // 4)} blks\n")
     context.out(f"data     =                       bsize={_BLOCK}   blocks={blocks}, imaxpct=25\n")
     return 0
@@ -197,8 +204,8 @@ def mkfs_ext4(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("Usage: mkfs.ext4 [-L volume-label] [-F] device")
     path = _validate_device(context, "mkfs.ext4", parsed.operands[0], force=True)
     fstype = parsed.get("t", "ext3" if "j" in parsed else "ext4")
-    uuid = format_device(context.stage, context.node, path, fstype, label=parsed.get("L"))
-    blocks = get_size(context.stage, context.node, path) * 1024 * 1024 // _BLOCK
+    uuid = format_device(context.sim, context.node, path, fstype, label=parsed.get("L"))
+    blocks = get_size(context.sim, context.node, path) * 1024 * 1024 // _BLOCK
     context.out(f"Creating filesystem with {blocks} 4k blocks and {blocks // 4} inodes\nFilesystem UUID: {uuid}\n")
     context.out("Writing superblocks and filesystem accounting information: done\n\n")
     return 0
@@ -218,15 +225,15 @@ def mkfs_gfs2(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError(text if table else "No lock table specified.", 255)
     device = parsed.operands[0]
     path = _validate_device(context, "mkfs.gfs2", device, force=True)
-    if existing := read_volume(context.stage, context.node, path).fstype:
+    if existing := read_volume(context.sim, context.node, path).fstype:
         context.out(f"It appears to contain an existing filesystem ({existing})\n")
     context.out(f"This will destroy any data on {device}\n")
     answer = None if "O" in parsed else read_answers(context)("Are you sure you want to proceed? [y/n] ")
     if answer is not None and not answer.lower().startswith("y"):
-        close_device(context.stage, context.node, path)
+        close_device(context.sim, context.node, path)
         return 1
     options = {"protocol": protocol, "table": table, "journals": parsed.get("j", "1")}
-    uuid = format_device(context.stage, context.node, path, "gfs2", options=options)
+    uuid = format_device(context.sim, context.node, path, "gfs2", options=options)
     context.out(f"Device:                    {device}\nJournals:                  {options['journals']}\n")
     context.out(f'Locking protocol:          "{protocol}"\nLock table:                "{table}"\n')
     context.out(f"UUID:                      {uuid}\n")
@@ -257,17 +264,17 @@ def wipefs(context: MachineContext, arguments: list[str]) -> int:
         if not is_block_device(context.machine, path):
             return context.fail(f"wipefs: error: {device}: probing initialization failed: No such file or directory")
         volume, volume_key = (
-            read_volume(context.stage, context.node, path),
-            get_volume_key(context.stage, context.node, path),
+            read_volume(context.sim, context.node, path),
+            get_volume_key(context.sim, context.node, path),
         )
         if not volume.fstype:
             continue
-        used = any(volume_key in group.places for group in context.stage.storage.groups.values())
+        used = any(volume_key in group.places for group in context.sim.storage.groups.values())
         if parsed.has("a", "all") and used and not parsed.has("f", "force"):
             text = f"wipefs: error: {device}: probing initialization failed: Device or resource busy"
             return context.fail(text)
         if parsed.has("a", "all"):
-            context.stage.storage = context.stage.storage.without_volumes(volume_key)
+            context.sim.storage = context.sim.storage.without_volumes(volume_key)
             context.out(f"{device}: the signature of {volume.fstype} was erased\n")
         else:
             context.out(f"{path.rpartition('/')[2]} {volume.fstype} {volume.uuid}\n")

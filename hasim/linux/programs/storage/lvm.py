@@ -9,9 +9,6 @@ import re
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Unsupported
-from hasim.linux.drbd import is_writable
-from hasim.linux.fast_replace import replace
-from hasim.linux.mount_table import is_block_device
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import ParsedOptions, command, getopt
 from hasim.linux.programs.storage.partitions import claim_device
@@ -25,6 +22,7 @@ from hasim.linux.storage.disks import (
     VolumeGroup,
     count_extents,
 )
+from hasim.linux.storage.drbd import is_writable
 from hasim.linux.storage.layout import read_used_table, write_table
 from hasim.linux.storage.lvm import (
     LvmError,
@@ -40,6 +38,8 @@ from hasim.linux.storage.lvm import (
     read_setting,
     start_locks,
 )
+from hasim.linux.storage.mount_table import is_block_device
+from hasim.util.fast_replace import replace
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
 UNITS = {"": 1, "m": 1, "g": 1024, "t": 1024 * 1024, "k": 1 / 1024, "e": EXTENT}
@@ -119,13 +119,13 @@ def _get_device_key(context: MachineContext, device: str) -> str:
         raise LvmError(f"Cannot use {device}: device is an LV")
     if not is_writable(context.machine, path):
         raise LvmError(f"Cannot use {device}: Wrong medium type")
-    volume_key = device_paths.get_volume_key(context.stage, context.node, path)
-    if not device_paths.can_reach(context.stage, context.node, volume_key):
+    volume_key = device_paths.get_volume_key(context.sim, context.node, path)
+    if not device_paths.can_reach(context.sim, context.node, volume_key):
         raise LvmError(
             f"Error reading device {device} at 0 length 4096.\n  Cannot use {device}: device is not readable"
         )
-    table = context.stage.storage.get_table(context.node, path)
-    if (read_used_table(context.stage, context.node, path) if context.machine.os.name else table).partitions:
+    table = context.sim.storage.get_table(context.node, path)
+    if (read_used_table(context.sim, context.node, path) if context.machine.os.name else table).partitions:
         raise LvmError(f"Cannot use {device}: device is partitioned")
     if device_paths.is_system(path):
         raise LvmError(f"Can't open {device} exclusively.  Mounted filesystem?")
@@ -133,7 +133,7 @@ def _get_device_key(context: MachineContext, device: str) -> str:
 
 
 def _find_owning_group(context: MachineContext, place: str) -> VolumeGroup | None:
-    return next((group for group in context.stage.storage.groups.values() if place in group.places), None)
+    return next((group for group in context.sim.storage.groups.values() if place in group.places), None)
 
 
 @_register_command("pvcreate")
@@ -155,12 +155,12 @@ def _initialize(context: MachineContext, device: str) -> str:
         text = f'Can\'t initialize physical volume "{device}" of volume group "{owner.name}" without -ff'
         raise LvmError(f"{text}\n  {device}: physical volume not initialized.")
     path = device_paths.resolve_device(context.machine, device)
-    if device_paths.is_in_use(context.stage, context.node, path):
+    if device_paths.is_in_use(context.sim, context.node, path):
         raise LvmError(f"Can't open {device} exclusively.  Mounted filesystem?")
-    if context.stage.storage.list_partitions(context.node, path):
-        write_table(context.stage, context.node, path, PartitionTable())
-    volume = Volume(LVM_MEMBER, make_uuid(volume_key, context.stage.time))
-    context.stage.storage = context.stage.storage.with_volume(volume_key, volume)
+    if context.sim.storage.list_partitions(context.node, path):
+        write_table(context.sim, context.node, path, PartitionTable())
+    volume = Volume(LVM_MEMBER, make_uuid(volume_key, context.sim.time))
+    context.sim.storage = context.sim.storage.with_volume(volume_key, volume)
     return volume_key
 
 
@@ -172,9 +172,9 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
         owner = _find_owning_group(context, volume_key)
         if owner is not None:
             raise LvmError(f"PV {device} is used by VG {owner.name} so please use vgreduce first.")
-        if device_paths.read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
+        if device_paths.read_volume(context.sim, context.node, device).fstype != LVM_MEMBER:
             raise LvmError(f"No PV found on device {device}.")
-        context.stage.storage = context.stage.storage.without_volumes(volume_key)
+        context.sim.storage = context.sim.storage.without_volumes(volume_key)
         _print_message(context, f'Labels on physical volume "{device}" successfully wiped.')
 
 
@@ -201,7 +201,7 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     name, *devices = parsed.operands
     for device in devices:
         claim_device(context, device)
-    if any(existing.name == name for existing in device_paths.list_reachable_groups(context.stage, context.node)):
+    if any(existing.name == name for existing in device_paths.list_reachable_groups(context.sim, context.node)):
         raise LvmError(f"A volume group called {name} already exists.")
     shared = parsed.has("shared") or parsed.get("locktype") == "dlm"
     if shared:
@@ -212,7 +212,7 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     automatic = parsed.get("setautoactivation", "y") != "n"
     group = VolumeGroup(
         name,
-        make_uuid(name, *places, context.stage.time),
+        make_uuid(name, *places, context.sim.time),
         places,
         host,
         system_id=owner_id,
@@ -221,11 +221,11 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
         tags=frozenset(parsed.get_all("addtag")),
         clustered="y" in (parsed.get("c"), parsed.get("clustered")),
     )
-    context.stage.storage = context.stage.storage.with_group(group)
+    context.sim.storage = context.sim.storage.with_group(group)
     suffix = f" with system ID {owner_id}" if owner_id else ""
     _print_message(context, f'Volume group "{name}" successfully created{suffix}')
     if shared:
-        start_locks(context.stage, context.node, group)
+        start_locks(context.sim, context.node, group)
         _print_message(context, f"VG {name} starting dlm lockspace")
         _print_message(context, "Starting locking.  Waiting until locks are ready...")
 
@@ -241,10 +241,10 @@ def _prepare_member(context: MachineContext, device: str) -> tuple[str, int]:
             f"{device}: physical volume not initialized.",
         )
         raise LvmError("\n  ".join(lines))
-    if device_paths.read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
+    if device_paths.read_volume(context.sim, context.node, device).fstype != LVM_MEMBER:
         _initialize(context, device)
         _print_message(context, f'Physical volume "{device}" successfully created.')
-    return volume_key, count_extents(device_paths.get_size(context.stage, context.node, device))
+    return volume_key, count_extents(device_paths.get_size(context.sim, context.node, device))
 
 
 def _require_lockd(context: MachineContext) -> None:
@@ -265,11 +265,11 @@ def vgchange(context: MachineContext, arguments: list[str]) -> None:
         "vgchange", arguments, "a:", long, idle="partial P sysinit ignorelockingfailure lock-opt= lockopt= nolocking"
     )
     names = parsed.operands or [
-        candidate.name for candidate in device_paths.list_reachable_groups(context.stage, context.node)
+        candidate.name for candidate in device_paths.list_reachable_groups(context.sim, context.node)
     ]
     extra = re.findall(r'"([^"]*)"', " ".join(value for name, value in parsed.options if name == "config"))
     for name in names:
-        group = get_group(context.stage, context.node, name, others=not parsed.operands or bool(extra))
+        group = get_group(context.sim, context.node, name, others=not parsed.operands or bool(extra))
         if is_foreign(context.machine, group) and group.system_id not in extra:
             if parsed.operands:
                 raise LvmError(format_foreign_error(context.machine, group))
@@ -282,16 +282,16 @@ def _change(context: MachineContext, parsed: ParsedOptions, group: VolumeGroup) 
     if parsed.has("lockstart"):
         if group.lock_type:
             _require_lockd(context)
-            start_locks(context.stage, context.node, group)
+            start_locks(context.sim, context.node, group)
             _print_message(context, f"VG {group.name} starting dlm lockspace")
             _print_message(context, "Starting locking.  Waiting until locks are ready...")
     elif parsed.has("lockstop"):
-        start_locks(context.stage, context.node, group, start=False)
+        start_locks(context.sim, context.node, group, start=False)
     elif mode:
         _activate_all(context, group, mode)
     else:
         changed = _apply_group_options(context, parsed, group)
-        context.stage.storage = context.stage.storage.with_group(changed)
+        context.sim.storage = context.sim.storage.with_group(changed)
         _print_message(context, f'Volume group "{group.name}" successfully changed')
 
 
@@ -335,9 +335,9 @@ def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> Non
 
 def _switch(context: MachineContext, group: VolumeGroup, volume: str, mode: str) -> None:
     if mode.endswith("n"):
-        deactivate(context.stage, context.node, group, volume)
+        deactivate(context.sim, context.node, group, volume)
     elif (mode != "ay" or group.autoactivation) and is_listed(context.machine, "volume_list", group, volume):
-        activate(context.stage, context.node, group, volume, shared=mode.startswith("s"))
+        activate(context.sim, context.node, group, volume, shared=mode.startswith("s"))
 
 
 @_register_command("vgextend")
@@ -346,9 +346,9 @@ def vgextend(context: MachineContext, arguments: list[str]) -> None:
     parsed = _parse_options("vgextend", arguments, "")
     if len(parsed.operands) < 2:
         raise _make_syntax_error("vgextend")
-    group = get_group(context.stage, context.node, parsed.operands[0])
+    group = get_group(context.sim, context.node, parsed.operands[0])
     places = dict(_prepare_member(context, device) for device in parsed.operands[1:])
-    context.stage.storage = context.stage.storage.with_group(replace(group, places={**group.places, **places}))
+    context.sim.storage = context.sim.storage.with_group(replace(group, places={**group.places, **places}))
     _print_message(context, f'Volume group "{group.name}" successfully extended')
 
 
@@ -366,7 +366,7 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
     """vgremove [-f] NAME...: remove groups; those with volumes only with -f or -y."""
     parsed = _parse_options("vgremove", arguments, "")
     for name in parsed.operands:
-        group = get_group(context.stage, context.node, name)
+        group = get_group(context.sim, context.node, name)
         if group.volumes and not parsed.has("f", "force", "y", "yes"):
             question = (
                 f'Do you really want to remove volume group "{name}" containing {len(group.volumes)} logical volumes?'
@@ -374,8 +374,8 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
             if not _confirm(context, question):
                 raise LvmError(f'Volume group "{name}" not removed')
         for volume in group.volumes:
-            _remove_volume(context, get_group(context.stage, context.node, name), volume)
-        context.stage.storage = context.stage.storage.without_group(group)
+            _remove_volume(context, get_group(context.sim, context.node, name), volume)
+        context.sim.storage = context.sim.storage.without_group(group)
         _print_message(context, f'Volume group "{name}" successfully removed')
 
 
@@ -394,7 +394,7 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         raise Unsupported(f"lvcreate --type {parsed.get('type')}")
     name = parsed.get("n") or parsed.get("name")
     group_name = parsed.operands[0].removeprefix("/dev/mapper/").removeprefix("/dev/").partition("/")[0]
-    group = get_group(context.stage, context.node, group_name)
+    group = get_group(context.sim, context.node, group_name)
     size = (parsed.get("L") or parsed.get("size")).removeprefix("+")
     extents = _parse_size(context, size) if size else _parse_extents(group, parsed.get("l") or parsed.get("extents"))
     name = name or next(f"lvol{number}" for number in range(999) if f"lvol{number}" not in group.volumes)
@@ -404,12 +404,12 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         text = f"insufficient free space ({group.free} extents): {extents} required."
         raise LvmError(f'Volume group "{group.name}" has {text}')
     group = replace(group, volumes={**group.volumes, name: extents})
-    context.stage.storage = context.stage.storage.with_group(group)
+    context.sim.storage = context.sim.storage.with_group(group)
     mode = parsed.get("a") or parsed.get("activate") or "y"
     _switch(context, group, name, mode)
-    for node, machine in context.stage.machines.items():
+    for node, machine in context.sim.machines.items():
         if group.clustered and machine.processes.find_by_name("clvmd"):
-            activate(context.stage, node, group, name)
+            activate(context.sim, node, group, name)
     _print_message(context, f'Logical volume "{name}" created.')
 
 
@@ -437,7 +437,7 @@ def _parse_extents(group: VolumeGroup, text: str) -> int:
 def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
     """The group and the name in ``vg/lv`` or ``/dev/vg/lv``. Raises LvmError."""
     name, _, volume = text.removeprefix("/dev/").partition("/")
-    group = get_group(context.stage, context.node, name)
+    group = get_group(context.sim, context.node, name)
     if volume and volume not in group.volumes:
         raise LvmError(f'Failed to find logical volume "{name}/{volume}"')
     return group, volume
@@ -457,12 +457,12 @@ def lvchange(context: MachineContext, arguments: list[str]) -> None:
 
 
 def _remove_volume(context: MachineContext, group: VolumeGroup, name: str) -> None:
-    for node in context.stage.machines:
-        if is_active(context.stage.machines[node], group, name) and (node == context.node or group.lock_type):
-            deactivate(context.stage, node, group, name)
+    for node in context.sim.machines:
+        if is_active(context.sim.machines[node], group, name) and (node == context.node or group.lock_type):
+            deactivate(context.sim, node, group, name)
     rest = {key: size for key, size in group.volumes.items() if key != name}
-    storage = context.stage.storage.without_volumes(f"lv:{group.key}/{name}")
-    context.stage.storage = storage.with_group(replace(group, volumes=rest))
+    storage = context.sim.storage.without_volumes(f"lv:{group.key}/{name}")
+    context.sim.storage = storage.with_group(replace(group, volumes=rest))
     _print_message(context, f'Logical volume "{name}" successfully removed.')
 
 
@@ -477,7 +477,7 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
                 question = f"Do you really want to remove active logical volume {group.name}/{name}?"
                 if not _confirm(context, question):
                     raise LvmError(f"Logical volume {group.name}/{name} not removed.")
-            _remove_volume(context, get_group(context.stage, context.node, group.name), name)
+            _remove_volume(context, get_group(context.sim, context.node, group.name), name)
 
 
 @_register_command("lvextend")
@@ -497,7 +497,7 @@ def lvextend(context: MachineContext, arguments: list[str]) -> None:
         raise LvmError(f"Insufficient free space: {new - old} extents needed, but only {group.free} available")
     if new <= old:
         raise LvmError(f"New size given ({new} extents) not larger than existing size ({old} extents)")
-    context.stage.storage = context.stage.storage.with_group(replace(group, volumes={**group.volumes, name: new}))
+    context.sim.storage = context.sim.storage.with_group(replace(group, volumes={**group.volumes, name: new}))
     sizes = f"from {_format_mib(old)} ({old} extents) to {_format_mib(new)} ({new} extents)"
     _print_message(context, f"Size of logical volume {group.name}/{name} changed {sizes}.")
     _print_message(context, f"Logical volume {group.name}/{name} successfully resized.")

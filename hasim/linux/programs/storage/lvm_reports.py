@@ -57,7 +57,7 @@ def _vg_attr(row: ReportRow) -> str:
 def _lv_attr(row: ReportRow) -> str:
     context, group = row.context, row.known
     active = is_active(context.machine, group, row.volume)
-    busy = active and is_open(context.stage, context.node, group, row.volume)
+    busy = active and is_open(context.sim, context.node, group, row.volume)
     return f"-wi-{'a' if active else '-'}{'o' if busy else '-'}----"
 
 
@@ -75,7 +75,7 @@ def _devices(row: ReportRow) -> str:
 
 
 def _pv_size(row: ReportRow) -> int:
-    size = get_size(row.context.stage, row.context.node, row.device)
+    size = get_size(row.context.sim, row.context.node, row.device)
     return count_extents(size) * EXTENT if row.group else size
 
 
@@ -165,9 +165,9 @@ def _list_rows(context: MachineContext, report: str, parsed: ParsedOptions) -> I
     if report == "pvs":
         yield from _list_device_rows(context, parsed, others)
         return
-    for operand in parsed.operands or [group.name for group in list_reachable_groups(context.stage, context.node)]:
+    for operand in parsed.operands or [group.name for group in list_reachable_groups(context.sim, context.node)]:
         name, _, volume = operand.removeprefix("/dev/").partition("/")
-        group = get_group(context.stage, context.node, name, others=others or not parsed.operands)
+        group = get_group(context.sim, context.node, name, others=others or not parsed.operands)
         if is_foreign(context.machine, group) and not others:
             if "unknown" in format_foreign_error(context.machine, group):
                 context.err(f"  {format_foreign_error(context.machine, group)}\n")
@@ -182,11 +182,11 @@ def _list_volume_rows(context: MachineContext, group: VolumeGroup, only: str) ->
 
 
 def _list_device_rows(context: MachineContext, parsed: ParsedOptions, others: bool) -> Iterator[ReportRow]:
-    stage, node = context.stage, context.node
-    owners = {volume_key: group for group in stage.storage.groups.values() for volume_key in group.places}
-    for volume_key, volume in sorted(stage.storage.volumes.items()):
+    sim, node = context.sim, context.node
+    owners = {volume_key: group for group in sim.storage.groups.values() for volume_key in group.places}
+    for volume_key, volume in sorted(sim.storage.volumes.items()):
         host, _, device = volume_key.rpartition(":")
-        if volume.fstype != LVM_MEMBER or host not in ("", node, DRBD_MEMBER) or not can_reach(stage, node, volume_key):
+        if volume.fstype != LVM_MEMBER or host not in ("", node, DRBD_MEMBER) or not can_reach(sim, node, volume_key):
             continue
         group = owners.get(volume_key)
         hidden = group is not None and is_foreign(context.machine, group) and not others
@@ -330,7 +330,7 @@ def pvscan(context: MachineContext, arguments: list[str]) -> int:
 def vgscan(context: MachineContext, arguments: list[str]) -> int:
     """vgscan: list the volume groups."""
     getopt("vgscan", arguments, "", idle="cache mknodes v", status=3)
-    for group in list_reachable_groups(context.stage, context.node):
+    for group in list_reachable_groups(context.sim, context.node):
         if not is_foreign(context.machine, group):
             context.out(f'  Found volume group "{group.name}" using metadata type lvm2\n')
     return 0

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from hasim.linux.network.reachability import find_machine, passes_firewalls, resolve
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
-from hasim.linux.reachability import find_machine, passes_firewalls, resolve
 from hasim.linux.storage.nfs import NfsExport, export, is_serving, list_exports, set_exports, unexport
 
 _DEFAULTS = ("sync", "wdelay", "hide", "no_subtree_check")
@@ -36,7 +36,7 @@ def exportfs(context: MachineContext, arguments: list[str]) -> int:
     if "r" in parsed or "a" in parsed:
         listed = [] if "u" in parsed else _read_exports_file(context)
         retained = [] if "r" in parsed or "u" in parsed else list_exports(context.machine)
-        set_exports(context.stage, context.node, [*retained, *(entry for entry in listed if entry not in retained)])
+        set_exports(context.sim, context.node, [*retained, *(entry for entry in listed if entry not in retained)])
         return 0
     for entry in list_exports(context.machine):
         client = "<world>" if entry.client == "*" else entry.client
@@ -63,11 +63,11 @@ def _change(context: MachineContext, operand: str, options: str, away: bool, cha
     if chatty:
         context.out(f"{'unexporting' if away else 'exporting'} {operand}\n")
     if away:
-        unexport(context.stage, context.node, directory, client or "*")
+        unexport(context.sim, context.node, directory, client or "*")
         return 0
     if not context.tree.is_dir(directory):
         return context.fail(f"exportfs: Failed to stat {directory}: No such file or directory")
-    export(context.stage, context.node, NfsExport(directory, client or "*", options))
+    export(context.sim, context.node, NfsExport(directory, client or "*", options))
     return 0
 
 
@@ -76,14 +76,14 @@ def showmount(context: MachineContext, arguments: list[str]) -> int:
     """showmount -e [HOST]: what a server exports."""
     parsed = getopt("showmount", arguments, "e", ("exports",), idle="no-headers", refused="a d all directories")
     host = parsed.operands[0] if parsed.operands else "localhost"
-    address = resolve(context.stage, context.node, host)
+    address = resolve(context.sim, context.node, host)
     if address is None:
         return context.fail("clnt_create: RPC: Unknown host")
-    server = find_machine(context.stage, context.node, address)
-    machine = context.stage.machines[server] if server else None
+    server = find_machine(context.sim, context.node, address)
+    machine = context.sim.machines[server] if server else None
     if machine is None or not is_serving(machine):
         return context.fail("clnt_create: RPC: Unable to receive")
-    if not passes_firewalls(context.stage, context.node, address, "tcp", 20048):
+    if not passes_firewalls(context.sim, context.node, address, "tcp", 20048):
         return context.fail("clnt_create: RPC: Unable to receive")
     context.out(f"Export list for {host}:\n")
     listed = list_exports(machine)

@@ -6,13 +6,13 @@ import re
 from collections.abc import Callable
 
 from hasim.cib import Unsupported
-from hasim.linux.fast_replace import replace
-from hasim.linux.mount_table import is_block_device
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
 from hasim.linux.storage.device_paths import explain_missing_disk, is_in_use, read_volume, resolve_device
 from hasim.linux.storage.disks import DISKS, Partition, PartitionTable, get_parent_disk
 from hasim.linux.storage.layout import claim_disk, read_used_table, write_table
+from hasim.linux.storage.mount_table import is_block_device
+from hasim.util.fast_replace import replace
 
 _MIB = 1024 * 1024
 _SECTORS = 2048
@@ -38,7 +38,7 @@ def report_local_disk(context: MachineContext, disk: str) -> None:
 def claim_device(context: MachineContext, device: str) -> None:
     """Note that this machine initializes a device, and report if its disk becomes local as a result."""
     path = resolve_device(context.machine, device)
-    if is_block_device(context.machine, path) and claim_disk(context.stage, context.node, path):
+    if is_block_device(context.machine, path) and claim_disk(context.sim, context.node, path):
         report_local_disk(context, get_parent_disk(path))
 
 
@@ -54,14 +54,14 @@ class TableEditor:
         if self.disk not in DISKS:
             raise Unsupported(f"{program} on {device}; only {', '.join(DISKS)} can be partitioned")
         self.size = DISKS[self.disk]
-        self.table = context.stage.storage.get_table(context.node, self.disk)
+        self.table = context.sim.storage.get_table(context.node, self.disk)
         self._is_claimed = False
 
     def prepare(self) -> None:
         """Claim the disk before the first change."""
         if not self._is_claimed:
             claim_device(self.context, self.disk)
-            self.table = read_used_table(self.context.stage, self.context.node, self.disk)
+            self.table = read_used_table(self.context.sim, self.context.node, self.disk)
             self._is_claimed = True
 
     @property
@@ -106,13 +106,13 @@ class TableEditor:
 
     def write(self) -> None:
         """Write the table, unless that would remove a partition that is in use."""
-        stage, node = self.context.stage, self.context.node
+        sim, node = self.context.sim, self.context.node
         kept = {(part.number, part.start) for part in self.table.partitions}
-        for path, part in stage.storage.list_partitions(node, self.disk).items():
-            if (part.number, part.start) not in kept and is_in_use(stage, node, path):
+        for path, part in sim.storage.list_partitions(node, self.disk).items():
+            if (part.number, part.start) not in kept and is_in_use(sim, node, path):
                 raise CommandUsageError(f"{self.program}: Partition(s) on {self.disk} are being used.")
         if self._is_claimed:
-            write_table(stage, node, self.disk, self.table)
+            write_table(sim, node, self.disk, self.table)
 
 
 def _parse_position(text: str, size: int, unit: str) -> int:
@@ -206,7 +206,7 @@ def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
     """Stand in for a dialog that cannot take place by giving a blank disk one partition."""
     context = editor.context
     editor.prepare()
-    if editor.table.partitions or read_volume(context.stage, context.node, editor.disk).fstype:
+    if editor.table.partitions or read_volume(context.sim, context.node, editor.disk).fstype:
         raise Unsupported(
             f"the dialog of {editor.program} for a disk that is not blank; use fdisk in the Terminal tab, or parted -s"
         )

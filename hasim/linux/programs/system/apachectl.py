@@ -32,7 +32,7 @@ def run_httpd(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _start(context: MachineContext, arguments: list[str]) -> int:
-    started = httpd.start(context.stage, context.node, arguments)
+    started = httpd.start(context.sim, context.node, arguments)
     context.err(started.stderr)
     return started.status
 
@@ -67,7 +67,7 @@ def _signal(context: MachineContext, verb: str, arguments: list[str]) -> int:
             return _start(context, arguments)
         context.err("httpd (no pid file) not running\n")
         return 0
-    kill(context.stage, context.node, running.pid, _SIGNALS[verb])
+    kill(context.sim, context.node, running.pid, _SIGNALS[verb])
     return 0
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux import firewall
 from hasim.linux.machine import ZoneSettings
-from hasim.linux.packet_filter import SERVICES
+from hasim.linux.network import firewall
+from hasim.linux.network.packet_filter import SERVICES
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command
 
@@ -55,10 +55,10 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
             return int(answer == "no")
         new = _change(context, new, zone, name, value)
     if new != old and "permanent" in given:
-        context.stage.machines[context.node] = firewall.with_permanent_settings(context.machine, new, context.now)
+        context.sim.machines[context.node] = firewall.with_permanent_settings(context.machine, new, context.now)
     elif new != old:
-        firewall.apply_settings(context.stage, context.node, new)
-    notify(firewall.enforce_rules(context.stage, context.node, context.machine.zones))
+        firewall.apply_settings(context.sim, context.node, new)
+    notify(firewall.enforce_rules(context.sim, context.node, context.machine.zones))
     context.out("success\n")
     return 0
 
@@ -71,15 +71,15 @@ def _check_zone(zone: str) -> str:
 
 def _change(context: MachineContext, settings: ZoneSettings, zone: str, name: str, value: str) -> ZoneSettings:
     """Perform one action and return the resulting settings."""
-    stage, node = context.stage, context.node
+    sim, node = context.sim, context.node
     if name in ("reload", "complete-reload"):
-        firewall.apply_settings(stage, node, firewall.read_permanent_settings(context.tree))
+        firewall.apply_settings(sim, node, firewall.read_permanent_settings(context.tree))
     elif name == "runtime-to-permanent":
-        stage.machines[node] = firewall.with_permanent_settings(context.machine, context.machine.zones, context.now)
+        sim.machines[node] = firewall.with_permanent_settings(context.machine, context.machine.zones, context.now)
     elif name == "set-default-zone":
         text = f"DefaultZone={_check_zone(value)}\n"
-        stage.machines[node] = context.machine.with_file(f"{firewall.FIREWALLD}/firewalld.conf", text, now=context.now)
-        firewall.apply_settings(stage, node, context.machine.zones)
+        sim.machines[node] = context.machine.with_file(f"{firewall.FIREWALLD}/firewalld.conf", text, now=context.now)
+        firewall.apply_settings(sim, node, context.machine.zones)
     elif name in ("panic-on", "panic-off"):
         return settings | {("", "panic", "")} if name == "panic-on" else settings - {("", "panic", "")}
     elif name == "set-target" and value in ("default", "ACCEPT", "DROP", "REJECT"):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
+from hasim.linux.network.reachability import ConnectFailure, http_get, reject_internet_host, resolve
 from hasim.linux.packages.agent_files import render_agent_file
 from hasim.linux.programs.installers.repositories import render_download
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
-from hasim.linux.reachability import ConnectFailure, http_get, reject_internet_host, resolve
 from hasim.linux.services.httpd import HttpResponse
 
 _URL = re.compile(r"(?:(\w+)://)?([^/:?#]+)(?::(\d{1,9}))?([/?][^#]*)?")
@@ -27,17 +27,17 @@ def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | 
             443,
             HttpResponse(200, render_agent_file("heartbeat", "haproxy"), "OK", "text/plain", server=""),
         )
-    if match and resolve(context.stage, context.node, match[2]) is None and (stand_in := render_download(url)):
+    if match and resolve(context.sim, context.node, match[2]) is None and (stand_in := render_download(url)):
         context.report_no_effect(f"downloading from {match[2]}")
         return match[2], 80, HttpResponse(200, stand_in, "OK")
     if match is None or (match[1] or "http") != "http":
         raise CommandUsageError(f"not simulated by hasim: fetching {url}", 3)
     host, port, path = match[2], int(match[3] or 80), match[4] or "/"
-    reject_internet_host(context.stage, context.node, host)
-    address = resolve(context.stage, context.node, host)
+    reject_internet_host(context.sim, context.node, host)
+    address = resolve(context.sim, context.node, host)
     if address is None:
         return host, port, None
-    answer = http_get(context.stage, context.node, address, port, path if path.startswith("/") else "/" + path, host)
+    answer = http_get(context.sim, context.node, address, port, path if path.startswith("/") else "/" + path, host)
     if answer is ConnectFailure.NO_ROUTE:
         context.wait(_NO_ROUTE_SECONDS)
     return host, port, answer

@@ -6,11 +6,11 @@ import re
 import shlex
 
 from hasim.cib import Unsupported
-from hasim.linux import firewall
-from hasim.linux.packet_filter import FilterRule, parse_rule
+from hasim.linux.network import firewall
+from hasim.linux.network.packet_filter import FilterRule, parse_rule
+from hasim.linux.network.reachability import resolve
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, read
-from hasim.linux.reachability import resolve
 
 _CHAINS = ("INPUT", "FORWARD", "OUTPUT")
 _COMMANDS = {
@@ -35,7 +35,7 @@ def iptables(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("iptables: No chain/target/match by that name.")
     names = rest[:1] or _CHAINS
     if verb == "-F":
-        firewall.set_chains(context.stage, context.node, dict.fromkeys(names, ()))
+        firewall.set_chains(context.sim, context.node, dict.fromkeys(names, ()))
     elif verb == "-L":
         context.out("\n".join(_format_chain(context, name, "--line" in " ".join(arguments)) for name in names))
     elif verb == "-S":
@@ -43,7 +43,7 @@ def iptables(context: MachineContext, arguments: list[str]) -> int:
         context.out("".join(_format_rules(context, name) for name in names))
     elif verb == "-P" and rest[1:] in (["ACCEPT"], ["DROP"]):
         policy = (FilterRule("DROP"),) if rest[1] == "DROP" else ()
-        firewall.set_chains(context.stage, context.node, {f"{rest[0]} policy": policy})
+        firewall.set_chains(context.sim, context.node, {f"{rest[0]} policy": policy})
     elif verb not in ("-X", "-Z"):
         if len(rest) < 2 or verb == "-P":
             raise CommandUsageError(f"iptables: {verb} requires a chain and a rule or policy", 2)
@@ -60,7 +60,7 @@ def _edit_chain(context: MachineContext, verb: str, chain: str, words: list[str]
         raise CommandUsageError(f"iptables: Index of {'deletion' if verb == '-D' else 'insertion'} too big.")
     for position, word in enumerate(words[:-1]):
         if word in ("-s", "-d", "--source", "--destination"):
-            words[position + 1] = resolve(context.stage, context.node, words[position + 1]) or words[position + 1]
+            words[position + 1] = resolve(context.sim, context.node, words[position + 1]) or words[position + 1]
     try:
         rule = parse_rule(words) if words else rules[index]
     except ValueError as error:
@@ -71,7 +71,7 @@ def _edit_chain(context: MachineContext, verb: str, chain: str, words: list[str]
         raise CommandUsageError("iptables: Bad rule (does a matching rule exist in that chain?).")
     elif verb == "-D":
         del rules[rules.index(rule) if words else index]
-    firewall.set_chains(context.stage, context.node, {chain: tuple(rules)})
+    firewall.set_chains(context.sim, context.node, {chain: tuple(rules)})
 
 
 def _get_policy(context: MachineContext, chain: str) -> str:
@@ -121,7 +121,7 @@ def iptables_restore(context: MachineContext, arguments: list[str]) -> int:
                 raise Unsupported(f"iptables-restore with {line!r}")
         except ValueError:
             return context.fail(f"iptables-restore: line {number} failed")
-    firewall.set_chains(context.stage, context.node, chains)
+    firewall.set_chains(context.sim, context.node, chains)
     return 0
 
 
@@ -138,7 +138,7 @@ def netfilter_persistent(context: MachineContext, arguments: list[str]) -> int:
 def nft(context: MachineContext, arguments: list[str]) -> int:
     """nft flush ruleset | list ruleset, the latter only while there are no rules."""
     if arguments == ["flush", "ruleset"]:
-        firewall.set_chains(context.stage, context.node, dict.fromkeys(context.machine.chains, ()))
+        firewall.set_chains(context.sim, context.node, dict.fromkeys(context.machine.chains, ()))
     elif arguments != ["list", "ruleset"] or context.machine.chains:
         raise Unsupported(f"nft {' '.join(arguments[:2])} (use iptables, firewall-cmd or ufw)")
     return 0
@@ -188,8 +188,8 @@ def ufw(context: MachineContext, arguments: list[str]) -> int:
         firewall.UFW_CONF, f"ENABLED={enabled}\nDEFAULT_INPUT_POLICY={policy}\n", now=context.now
     )
     text = "".join(rule.format("ufw-user-input") + "\n" for rule in rules)
-    context.stage.machines[context.node] = machine.with_file(firewall.UFW_RULES, text, now=context.now)
-    firewall.apply_ufw(context.stage, context.node)
+    context.sim.machines[context.node] = machine.with_file(firewall.UFW_RULES, text, now=context.now)
+    firewall.apply_ufw(context.sim, context.node)
     context.out(message + "\n")
     return 0
 

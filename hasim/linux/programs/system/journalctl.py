@@ -43,14 +43,14 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
 
     def render(later: MachineContext) -> None:
         if later.dialect.has_systemd_219 and not parsed.has("q", "quiet"):
-            later.out(f"-- Logs begin at {format_systemd_time(later.stage.start, later.stage.timezone)}. --\n")
+            later.out(f"-- Logs begin at {format_systemd_time(later.sim.start, later.sim.timezone)}. --\n")
         added = _filter_by_unit(later, parsed, split_lines(str(later.machine.journal))[len(journal) :])
         later.out("".join(f"{line}\n" for line in (*lines, *_filter_by_content(parsed, added))))
 
     if parsed.has("f", "follow"):
         context.follow(render)
     if context.dialect.has_systemd_219 and not parsed.has("q", "quiet"):
-        start, end = (format_systemd_time(t, context.stage.timezone) for t in (context.stage.start, context.now))
+        start, end = (format_systemd_time(t, context.sim.timezone) for t in (context.sim.start, context.now))
         context.out(f"-- Logs begin at {start}, end at {end}. --\n")
     if not lines and not parsed.has("q", "quiet"):
         context.out("-- No entries --\n")
@@ -93,18 +93,18 @@ def _filter_by_time(context: MachineContext, parsed: ParsedOptions, lines: list[
     if parsed.has("b", "boot"):
         if parsed.get("boot") not in ("", "0"):
             raise Unsupported("journalctl for an earlier boot")
-        since = max(since or 0, context.stage.start + context.machine.booted // 1000)
+        since = max(since or 0, context.sim.start + context.machine.booted // 1000)
     if since is None and until is None:
         return lines
     early, late = since or 0, context.now if until is None else until
-    times = (parse_log_time(line, context.now, context.stage.timezone) for line in lines)
+    times = (parse_log_time(line, context.now, context.sim.timezone) for line in lines)
     return [line for line, time in zip(lines, times, strict=True) if int(early) <= time <= late]
 
 
 def _parse_time(context: MachineContext, text: str) -> float | None:
     if not text:
         return None
-    timestamp = parse_timespec(text, context.now, context.stage.timezone)
+    timestamp = parse_timespec(text, context.now, context.sim.timezone)
     if timestamp is None:
         raise CommandUsageError(f"Failed to parse timestamp: {text}")
     return timestamp

@@ -22,8 +22,8 @@ def mail(context: MachineContext, arguments: list[str]) -> int:
         folder = (
             machine if machine.files.is_dir(SPOOL) else machine.with_file(f"{SPOOL}/{address}", "", now=context.now)
         )
-        context.stage.machines[context.node] = folder.append_to_file(
+        context.sim.machines[context.node] = folder.append_to_file(
             f"{SPOOL}/{address}", f"{head}{context.stdin}\n", now=context.now
         )
-        syslog(context.stage, context.node, "postfix/local", f"to=<{address}>, status=sent (delivered to mailbox)")
+        syslog(context.sim, context.node, "postfix/local", f"to=<{address}>, status=sent (delivered to mailbox)")
     return 0

@@ -25,7 +25,7 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
     if "v" in parsed and name not in machine.modules:
         context.out(f"insmod {name}.ko\n")
     modules = machine.modules - {name} if parsed.has("r", "remove") else machine.modules | {name}
-    context.stage.machines[context.node] = with_modules(machine, modules, context.now)
+    context.sim.machines[context.node] = with_modules(machine, modules, context.now)
     return 0
 
 
@@ -33,7 +33,7 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
 def load_configured(context: MachineContext, arguments: list[str]) -> int:
     """systemd-modules-load"""
     modules = context.machine.modules | list_boot_modules(context.tree)
-    context.stage.machines[context.node] = with_modules(context.machine, modules, context.now)
+    context.sim.machines[context.node] = with_modules(context.machine, modules, context.now)
     return 0
 
 

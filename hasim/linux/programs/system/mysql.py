@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 
 from hasim.cib import Unsupported
+from hasim.linux.network.reachability import ConnectFailure, ServerConnection, connect_server, resolve
 from hasim.linux.process import TERM, Process, kill
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
-from hasim.linux.reachability import ConnectFailure, ServerConnection, connect_server, resolve
 from hasim.linux.services.servers import mysql
 from hasim.linux.services.servers.config import ServerError
 from hasim.linux.services.servers.lifecycle import find_mysqld, start_server
@@ -27,7 +27,7 @@ _STATEMENT = re.compile(r"""((?:'[^']*'|"[^"]*"|[^;'"\\]|\\[^Gg])*)(;|\\[Gg]|$)"
 
 
 def _get_version(context: MachineContext, node: str) -> str:
-    packages = context.stage.machines[node].packages
+    packages = context.sim.machines[node].packages
     name = next((name for name in sorted(packages) if name.startswith(("mariadb", "mysql"))), "")
     return packages.get(name, "").partition("-")[0] + ("-MariaDB" if name.startswith("mariadb") else "")
 
@@ -47,11 +47,11 @@ def _connect(context: MachineContext, parsed: ParsedOptions) -> ServerConnection
             if _is_database(process) and process.data["server"].socket == mysql.normalize_socket(path):
                 return ServerConnection(context.node, process)
         raise CommandUsageError(f"ERROR 2002 (HY000): Can't connect to local MySQL server through socket '{path}' (2)")
-    address = resolve(context.stage, context.node, host)
+    address = resolve(context.sim, context.node, host)
     if address is None:
         raise CommandUsageError(f"ERROR 2005 (HY000): Unknown MySQL server host '{host}' (-2)")
     port = parsed.get("P") or parsed.get("port") or options["port"]
-    connection = connect_server(context.stage, context.node, (address, int(port[:9]) if port.isdecimal() else 0))
+    connection = connect_server(context.sim, context.node, (address, int(port[:9]) if port.isdecimal() else 0))
     if isinstance(connection, ConnectFailure):
         number = 111 if connection is ConnectFailure.REFUSED else 113
         raise CommandUsageError(f"ERROR 2003 (HY000): Can't connect to MySQL server on '{host}' ({number})")
@@ -107,7 +107,7 @@ def _prompt_statements(context: MachineContext) -> Iterator[str]:
 def _execute(context: MachineContext, connection: ServerConnection, statement: str, parsed: ParsedOptions) -> None:
     """Run one statement. Raises CommandUsageError for an SQL error and Unsupported for any other statement."""
     node, config = connection.node, connection.process.data["server"]
-    databases = mysql.list_databases(context.stage.machines[node].files, config.directory)
+    databases = mysql.list_databases(context.sim.machines[node].files, config.directory)
     variables = {
         "datadir": f"{config.directory}/",
         "hostname": node,
@@ -141,12 +141,12 @@ def _execute(context: MachineContext, connection: ServerConnection, statement: s
 def _change_database(
     context: MachineContext, connection: ServerConnection, name: str, *, drop: bool, lenient: bool
 ) -> None:
-    datadir, files = connection.process.data["server"].directory, context.stage.machines[connection.node].files
+    datadir, files = connection.process.data["server"].directory, context.sim.machines[connection.node].files
     exists = files.is_dir(f"{datadir}/{name}")
     if drop and exists:
-        mysql.update_data(context.stage, connection.node, files.remove_tree(f"{datadir}/{name}"))
+        mysql.update_data(context.sim, connection.node, files.remove_tree(f"{datadir}/{name}"))
     elif not drop and not exists:
-        mysql.create_databases(context.stage, connection.node, datadir, [name])
+        mysql.create_databases(context.sim, connection.node, datadir, [name])
     elif not lenient and drop:
         raise CommandUsageError(f"ERROR 1008 (HY000): Can't drop database '{name}'; database doesn't exist")
     elif not lenient:
@@ -175,9 +175,9 @@ def run_mysqladmin(context: MachineContext, arguments: list[str]) -> int:
         case ["ping"]:
             context.out("mysqld is alive\n")
         case ["status"]:
-            context.out(f"Uptime: {(context.stage.time - connection.process.started) // 1000}  Threads: 1\n")
+            context.out(f"Uptime: {(context.sim.time - connection.process.started) // 1000}  Threads: 1\n")
         case ["shutdown"]:
-            kill(context.stage, connection.node, connection.process.pid, TERM)
+            kill(context.sim, connection.node, connection.process.pid, TERM)
         case ["create", name]:
             _execute(context, connection, f"create database {name}", parsed)
         case ["password" | "reload" | "flush-privileges" as verb, *_]:
@@ -195,7 +195,7 @@ def run_install_db(context: MachineContext, arguments: list[str]) -> int:
     if mysql.is_initialized(context.tree, datadir):
         context.out("mysql.user table already exists!\n")
     else:
-        mysql.create_databases(context.stage, context.node, datadir)
+        mysql.create_databases(context.sim, context.node, datadir)
         context.out(f"Installing MariaDB/MySQL system tables in '{datadir}' ...\nOK\n")
     return 0
 
@@ -216,7 +216,7 @@ def run_mysqld(context: MachineContext, arguments: list[str]) -> int:
     if {"--initialize", "--initialize-insecure"} & set(arguments):
         return run_install_db(context, arguments)
     try:
-        start_server(context.stage, context.node, [find_mysqld(context.machine), *arguments])
+        start_server(context.sim, context.node, [find_mysqld(context.machine), *arguments])
     except ServerError as error:
         raise CommandUsageError(str(error)) from None
     return 0

@@ -8,13 +8,9 @@ from ipaddress import ip_network
 
 from hasim.cib import Unsupported
 from hasim.linux.events import NetworkChanged
-from hasim.linux.execution_budget import spend
-from hasim.linux.fast_replace import replace
-from hasim.linux.interface_limits import reject_changed_settings, reject_other_interface
 from hasim.linux.machine import InterfaceAddress, NetworkInterface
-from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, parse_integer
-from hasim.linux.reachability import (
+from hasim.linux.network.interface_limits import reject_changed_settings, reject_other_interface
+from hasim.linux.network.reachability import (
     can_ping,
     find_host_entry,
     find_machine,
@@ -25,6 +21,10 @@ from hasim.linux.reachability import (
     reject_internet_host,
     resolve,
 )
+from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, parse_integer
+from hasim.util.execution_budget import spend
+from hasim.util.fast_replace import replace
 
 BRIEF = {"br", "brief"}
 _UNSUPPORTED_OBJECTS = """
@@ -138,12 +138,12 @@ def _broadcast(address: str, prefix: int) -> str:
 
 def set_interface(context: MachineContext, interface: NetworkInterface) -> None:
     """Replace an interface of the machine and announce the change."""
-    context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.emit(NetworkChanged(), context.node)
+    context.sim.machines[context.node] = context.machine.with_interface(interface)
+    context.sim.emit(NetworkChanged(), context.node)
 
 
 def _has_carrier(context: MachineContext, interface: NetworkInterface) -> bool:
-    return interface.name == "lo" or context.node not in context.stage.network.unplugged
+    return interface.name == "lo" or context.node not in context.sim.network.unplugged
 
 
 def _flags(context: MachineContext, interface: NetworkInterface) -> tuple[str, str]:
@@ -225,7 +225,7 @@ def _ip_route(context: MachineContext, words: list[str], parsed: set[str]) -> in
         if interface.name == "lo" or not interface.up or not interface.addresses:
             continue
         primary = interface.addresses[0]
-        if context.machine.gateway and context.stage.network.get_link_for(primary.ip) is context.stage.network:
+        if context.machine.gateway and context.sim.network.get_link_for(primary.ip) is context.sim.network:
             context.out(f"default via {context.machine.gateway} dev {interface.name} proto static metric 100 \n")
         value = (
             int.from_bytes(bytes(int(part) for part in primary.ip.split(".")), "big")
@@ -242,11 +242,11 @@ def _ip_route(context: MachineContext, words: list[str], parsed: set[str]) -> in
 def _ip_neigh(context: MachineContext, words: list[str], parsed: set[str]) -> int:
     if words and words[0] not in ("show", "list", "ls"):
         raise CommandUsageError(f"not simulated by hasim: ip neigh {words[0]}", 3)
-    network = context.stage.network
+    network = context.sim.network
     for address in sorted({*network.hosts, *network.addresses.values()} - set(context.machine.addresses)):
-        if can_ping(context.stage, context.node, address):
+        if can_ping(context.sim, context.node, address):
             other = network.find_machine_name(address)
-            mac = next((i.mac for i in context.stage.machines[other].interfaces if i.name != "lo"), "") if other else ""
+            mac = next((i.mac for i in context.sim.machines[other].interfaces if i.name != "lo"), "") if other else ""
             context.out(f"{address} dev {network.interface} lladdr {mac or '02:00:00:00:00:01'} REACHABLE\n")
     return 0
 
@@ -295,13 +295,13 @@ def ping(context: MachineContext, arguments: list[str]) -> int:
     if not parsed.operands:
         raise CommandUsageError("Usage: ping [-c count] [-i interval] [-W timeout] [-w deadline] [-q] destination", 2)
     host = parsed.operands[-1]
-    address = resolve(context.stage, context.node, host)
-    if is_internet_host(context.stage, context.node, host):
-        gateway = context.stage.network.gateway
+    address = resolve(context.sim, context.node, host)
+    if is_internet_host(context.sim, context.node, host):
+        gateway = context.sim.network.gateway
         context.err(f"hasim: the internet is not simulated; the gateway {gateway} answers in place of {host}\n")
         address = address or gateway
     else:
-        reject_internet_host(context.stage, context.node, host)
+        reject_internet_host(context.sim, context.node, host)
     if address is None:
         raise CommandUsageError(f"ping: {host}: Name or service not known", 2)
     if not address.startswith("127.") and context.machine.addresses == ():
@@ -318,17 +318,17 @@ def ping(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _send_packets(context: MachineContext, parsed: ParsedOptions, host: str, address: str, count: int) -> int:
-    begin = context.stage.time
+    begin = context.sim.time
     interval = _parse_seconds(parsed.get("i") or "1")
     timeout = _parse_seconds(parsed.get("W") or ("10" if count == 1 else "1"))
     deadline = begin + 1000 * _parse_seconds(parsed.get("w")) if "w" in parsed else None
     size = int(parsed.get("s") or "56") + 8
     is_numeric = "n" in parsed or is_address(host)
     received, errors, number = 0, 0, 0
-    while number < count and (deadline is None or context.stage.time < deadline):
+    while number < count and (deadline is None or context.sim.time < deadline):
         number += 1
         spend(_PACKET)
-        if can_ping(context.stage, context.node, address):
+        if can_ping(context.sim, context.node, address):
             received += 1
             if "q" not in parsed:
                 context.out(
@@ -337,19 +337,19 @@ def _send_packets(context: MachineContext, parsed: ParsedOptions, host: str, add
                 )
         elif not _is_silently_dropped(context, address):
             errors += 1
-            source = get_source_address(context.stage, context.node, address)
+            source = get_source_address(context.sim, context.node, address)
             if "q" not in parsed:
                 sender = _format_sender(context, source, is_numeric)
                 context.out(f"From {sender} icmp_seq={number} Destination Host Unreachable\n")
         pause = interval if number < count else 0 if received == number else timeout
         if deadline is not None:
-            pause = min(pause, (deadline - context.stage.time) / 1000)
+            pause = min(pause, (deadline - context.sim.time) / 1000)
         context.wait(pause)
     count = number
     loss = 100 * (count - received) // count if count else 0
     context.out(f"\n--- {host} ping statistics ---\n")
     shown = f", +{errors} errors" if errors else ""
-    elapsed = context.stage.time - begin
+    elapsed = context.sim.time - begin
     context.out(f"{count} packets transmitted, {received} received{shown}, {loss}% packet loss, time {elapsed}ms\n")
     if received:
         time = _format_round_trip(context, address)
@@ -369,12 +369,12 @@ def _parse_seconds(text: str) -> float:
 
 
 def _format_round_trip(context: MachineContext, address: str) -> str:
-    return "0.045" if find_machine(context.stage, context.node, address) == context.node else "0.312"
+    return "0.045" if find_machine(context.sim, context.node, address) == context.node else "0.312"
 
 
 def _is_silently_dropped(context: MachineContext, address: str) -> bool:
     """Whether packets are lost without an error message; a host that is down is reported as unreachable instead."""
-    network = context.stage.network
+    network = context.sim.network
     return (context.node, address) in network.unreachable or not passes_firewalls(
-        context.stage, context.node, address, "icmp"
+        context.sim, context.node, address, "icmp"
     )

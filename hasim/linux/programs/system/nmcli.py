@@ -9,12 +9,12 @@ from __future__ import annotations
 from hashlib import md5
 
 from hasim.cib import Unsupported
-from hasim.linux.fast_replace import replace
-from hasim.linux.interface_limits import reject_changed_settings, reject_other_interface
 from hasim.linux.machine import NetworkInterface
+from hasim.linux.network.interface_limits import reject_changed_settings, reject_other_interface
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command
 from hasim.linux.programs.system.network import set_interface
+from hasim.util.fast_replace import replace
 
 _PATH = "/org/freedesktop/NetworkManager"
 NOT_RUNNING, NOT_FOUND, NOT_ACTIVATED, NOT_DISCONNECTED = 8, 10, 4, 6
@@ -106,7 +106,7 @@ def _find(context: MachineContext, name: str) -> NetworkInterface | None:
 
 
 def _activate(context: MachineContext, interface: NetworkInterface) -> None:
-    if context.node in context.stage.network.unplugged:
+    if context.node in context.sim.network.unplugged:
         text = "Error: Connection activation failed: No suitable device found for this connection."
         raise CommandUsageError(text, NOT_ACTIVATED)
     set_interface(context, interface.deactivate().activate())
@@ -174,7 +174,7 @@ def _list_connections(context: MachineContext) -> int:
 
 
 def _list_devices(context: MachineContext) -> int:
-    unplugged = context.node in context.stage.network.unplugged
+    unplugged = context.node in context.sim.network.unplugged
     rows = []
     for interface in _list_ethernet_interfaces(context):
         state = "unavailable" if unplugged or not interface.up else "connected" if interface.active else "disconnected"

@@ -6,13 +6,13 @@ import re
 from collections.abc import Callable
 
 from hasim.cib import Unsupported
-from hasim.linux import postgres
 from hasim.linux.filesystem import normalize_path
+from hasim.linux.network.reachability import find_machine, resolve
 from hasim.linux.packages.executables import POSTGRES_SETUP_PROGRAMS, POSTGRES_VERSIONS
 from hasim.linux.process import TERM, kill, spawn
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
-from hasim.linux.reachability import find_machine, resolve
+from hasim.linux.services import postgres
 
 
 def _find_data_directory(context: MachineContext, parsed: str) -> str:
@@ -40,8 +40,8 @@ def _create(context: MachineContext, data: str) -> bool:
     if context.tree.is_dir(data) and context.tree.listdir(data):
         return False
     for name, text in (("PG_VERSION", f"{_find_version(context, data)}\n"), *postgres.CONFIG_FILES.items()):
-        context.stage.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
-    postgres.set_control(context.stage, context.node, data, postgres.SHUT_DOWN, (1,))
+        context.sim.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
+    postgres.set_control(context.sim, context.node, data, postgres.SHUT_DOWN, (1,))
     return True
 
 
@@ -84,25 +84,25 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
         parsed.get("h") or parsed.get("host"),
         _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")),
     )
-    address = resolve(context.stage, context.node, host) if host else None
-    source = find_machine(context.stage, context.node, address) if address else ""
-    if not source or not postgres.get_role(context.stage.machines[source], data):
+    address = resolve(context.sim, context.node, host) if host else None
+    source = find_machine(context.sim, context.node, address) if address else ""
+    if not source or not postgres.get_role(context.sim.machines[source], data):
         return context.fail(
             f'pg_basebackup: error: connection to server at "{host}", port 5432 failed: Connection refused'
         )
     if context.tree.is_dir(data) and context.tree.listdir(data):
         return context.fail(f'pg_basebackup: error: directory "{data}" exists but is not empty')
-    files = context.stage.machines[source].files
+    files = context.sim.machines[source].files
     for path in files.list_tree(files.resolve(data)):
         if files.is_file(path):
-            context.stage.machines[context.node] = context.machine.with_file(path, files.read(path), now=context.now)
+            context.sim.machines[context.node] = context.machine.with_file(path, files.read(path), now=context.now)
     extra_files = {postgres.LABEL: "START WAL LOCATION\n"}
     if "R" in parsed and postgres.uses_recovery_conf(context.machine, data):
         extra_files[postgres.RECOVERY_CONF] = f"standby_mode = 'on'\nprimary_conninfo = 'host={host}'\n"
     elif "R" in parsed:
         extra_files |= {postgres.SIGNAL: "", "postgresql.auto.conf": f"primary_conninfo = 'host={host}'\n"}
     for name, text in extra_files.items():
-        context.stage.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
+        context.sim.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
     return 0
 
 
@@ -118,15 +118,15 @@ def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
     if verb == "reload" and running is not None:
         context.out("server signaled\n")
     elif verb == "start" and running is None:
-        spawn(context.stage, context.node, "postgres", f"/usr/bin/postgres -D {data}", user="postgres")
+        spawn(context.sim, context.node, "postgres", f"/usr/bin/postgres -D {data}", user="postgres")
         if postgres.find_server(context.machine, data) is None:
             return context.fail("pg_ctl: could not start server")
         context.out("waiting for server to start.... done\nserver started\n")
     elif verb == "stop" and running is not None:
-        kill(context.stage, context.node, running.pid, TERM)
+        kill(context.sim, context.node, running.pid, TERM)
         context.out("waiting for server to shut down.... done\nserver stopped\n")
     elif verb == "promote" and postgres.get_role(context.machine, data) == postgres.STANDBY:
-        postgres.promote(context.stage, context.node, data)
+        postgres.promote(context.sim, context.node, data)
         context.out("waiting for server to promote.... done\nserver promoted\n")
     elif verb == "status":
         context.out(f"pg_ctl: server is running (PID: {running.pid})\n" if running else "pg_ctl: no server running\n")
@@ -156,8 +156,8 @@ def _query_recovery(context: MachineContext, data: str) -> list[str]:
 
 
 def _query_standbys(context: MachineContext, data: str) -> list[str]:
-    nodes = (node for node, machine in context.stage.machines.items() if machine.on and node != context.node)
-    return [node for node in nodes if postgres.follow(context.stage, node, data) == context.node]
+    nodes = (node for node, machine in context.sim.machines.items() if machine.on and node != context.node)
+    return [node for node in nodes if postgres.follow(context.sim, node, data) == context.node]
 
 
 _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {

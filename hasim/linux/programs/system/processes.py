@@ -7,12 +7,12 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from hasim.cib import Unsupported
 from hasim.linux.events import FreezeRequested
-from hasim.linux.fast_replace import replace
 from hasim.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.linux.process import kill as send
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.time_formats import to_local_time
+from hasim.util.fast_replace import replace
 
 _NAMES = {number: name for name, number in SIGNALS.items()}
 
@@ -107,7 +107,7 @@ def _state(process: Process) -> str:
 
 
 def _format_start_time(context: MachineContext, process: Process) -> str:
-    moment = to_local_time(context.stage.start + process.started / 1000, context.stage.timezone)
+    moment = to_local_time(context.sim.start + process.started / 1000, context.sim.timezone)
     return f"{moment:%H:%M}"
 
 
@@ -146,7 +146,7 @@ def _print_custom_format(context: MachineContext, chosen: list[Process], columns
 
 
 def _format_cell(context: MachineContext, process: Process, name: str) -> str:
-    seconds = (context.stage.time - process.started) // 1000
+    seconds = (context.sim.time - process.started) // 1000
     elapsed = f"{seconds // 60 % 60:02d}:{seconds % 60:02d}"
     if seconds >= 3600:
         elapsed = f"{seconds // 3600:02d}:{elapsed}"
@@ -155,7 +155,7 @@ def _format_cell(context: MachineContext, process: Process, name: str) -> str:
         "comm": f"{_comm(process):<15}",
         "args": process.command, "cmd": process.command, "etime": f"{elapsed:>11}", "etimes": f"{seconds:7d}",
         "stat": f"{_state(process):<4}", "tty": "?       ", "time": "00:00:00",
-        "lstart": context.format_ctime(context.stage.start + process.started / 1000),
+        "lstart": context.format_ctime(context.sim.start + process.started / 1000),
     }  # fmt: skip
     return values[name]
 
@@ -303,7 +303,7 @@ def _check_freeze(context: MachineContext, targets: Iterable[Process], signal: i
     """Raise Unsupported if the signal would freeze a process for which that is not simulated."""
     if signal == STOP:
         names = tuple(dict.fromkeys(process.name for process in targets if process.pid != 1))
-        context.stage.emit(FreezeRequested(names), context.node)
+        context.sim.emit(FreezeRequested(names), context.node)
 
 
 def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
@@ -312,7 +312,7 @@ def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
     if process is None:
         return False
     if pid != 1:
-        send(context.stage, context.node, pid, signal)
+        send(context.sim, context.node, pid, signal)
         context.check_power()
     return True
 

@@ -29,7 +29,7 @@ def run_nginx(context: MachineContext, arguments: list[str]) -> int:
     try:
         config = nginx.read_config(context.machine, ["-c", path])
         if not parsed.has("t", "s"):
-            start_server(context.stage, context.node, ["/usr/sbin/nginx", "-c", path])
+            start_server(context.sim, context.node, ["/usr/sbin/nginx", "-c", path])
     except ServerError as error:
         verdict = f"\nnginx: configuration file {path} test failed" if "t" in parsed else ""
         raise CommandUsageError(f"{error}{verdict}") from None
@@ -42,7 +42,7 @@ def run_nginx(context: MachineContext, arguments: list[str]) -> int:
         process = find_server(context.machine, config.pid_file)
         if process is None:
             return context.fail(f'nginx: [error] open() "{config.pid_file}" failed (2: No such file or directory)')
-        kill(context.stage, context.node, process.pid, _NGINX_SIGNALS[signal])
+        kill(context.sim, context.node, process.pid, _NGINX_SIGNALS[signal])
     return 0
 
 
@@ -61,7 +61,7 @@ def run_haproxy(context: MachineContext, arguments: list[str]) -> int:
     try:
         config = haproxy.read_config(context.machine, words)
         if "c" not in parsed:
-            start_server(context.stage, context.node, ["/usr/sbin/haproxy", *words])
+            start_server(context.sim, context.node, ["/usr/sbin/haproxy", *words])
     except ServerError as error:
         raise CommandUsageError(str(error)) from None
     context.err(config.notice)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.machine import SELinuxMode
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command
+from hasim.util.fast_replace import replace
 
 
 @command("getenforce")
@@ -28,7 +28,7 @@ def setenforce(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("usage:  setenforce [ Enforcing | Permissive | 1 | 0 ]")
     if context.machine.selinux is SELinuxMode.DISABLED:
         raise CommandUsageError("setenforce: SELinux is disabled")
-    context.stage.machines[context.node] = replace(context.machine, selinux=modes[arguments[0].lower()])
+    context.sim.machines[context.node] = replace(context.machine, selinux=modes[arguments[0].lower()])
     return 0
 
 

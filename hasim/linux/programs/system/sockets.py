@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from hasim.cib import Unsupported
 from hasim.linux.machine import COROSYNC_PORT
+from hasim.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import ParsedOptions, command, getopt
-from hasim.linux.reachability import ConnectFailure, connect, resolve
 
 _FIXED_PORTS = {
     "sshd": ("tcp", 22),
@@ -32,12 +32,12 @@ def _list_sockets(context: MachineContext, node: str = "") -> list[_Socket]:
     """Return each listening socket of a node, by default the local one, with the oldest process that has it."""
     node = node or context.node
     owners: dict[tuple[str, str], Process] = {}
-    for _, process in sorted(context.stage.machines[node].processes.by_pid.items()):
+    for _, process in sorted(context.sim.machines[node].processes.by_pid.items()):
         for address, port in process.data["server"].listen if "server" in process.data else ():
             owners.setdefault(("tcp", f"{address or '0.0.0.0'}:{port}"), process)
         if process.name in _FIXED_PORTS:
             protocol, port = _FIXED_PORTS[process.name]
-            address = context.stage.network.addresses[node] if protocol == "udp" else "0.0.0.0"
+            address = context.sim.network.addresses[node] if protocol == "udp" else "0.0.0.0"
             owners.setdefault((protocol, f"{address}:{port}"), process)
     return [_Socket(*key, process) for key, process in owners.items()]
 
@@ -99,10 +99,10 @@ def nc(context: MachineContext, arguments: list[str]) -> int:
     if "z" not in parsed or len(parsed.operands) != 2 or not parsed.operands[1].isdecimal():
         raise Unsupported("nc, other than nc -z HOST PORT")
     host, port = parsed.operands
-    address = resolve(context.stage, context.node, host)
+    address = resolve(context.sim, context.node, host)
     if address is None:
         return context.fail(f'Ncat: Could not resolve hostname "{host}": Name or service not known. QUITTING.', 2)
-    target = connect(context.stage, context.node, address, int(port))
+    target = connect(context.sim, context.node, address, int(port))
     if not isinstance(target, ConnectFailure):
         wanted = {("tcp", f"{address}:{port}"), ("tcp", f"0.0.0.0:{port}")}
         if not any(socket[:2] in wanted for socket in _list_sockets(context, target)):

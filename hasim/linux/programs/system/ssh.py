@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem, FileType, normalize_path
+from hasim.linux.network.reachability import SSH, ConnectFailure, connect_ssh, resolve
 from hasim.linux.programs.machine_context import MachineContext, MachineFiles
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
-from hasim.linux.reachability import SSH, ConnectFailure, connect_ssh, resolve
 from hasim.linux.shell.globbing import is_match
 from hasim.linux.shell.state import CommandStreams, InputStream
-from hasim.linux.tty import TERMINAL_HINT, LoginRequest, TerminalWait
+from hasim.linux.shell.tty import TERMINAL_HINT, LoginRequest, TerminalWait
+from hasim.util.fast_replace import replace
 
 KEY_DIRECTORY = "/root/.ssh"
 _SSH_IDLE = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o= p="
@@ -29,12 +29,12 @@ def connect_to_host(context: MachineContext, host: str) -> LoginRequest:
     host = host.rpartition("@")[2]
     config = context.tree.read(path) if context.tree.is_file(path := f"{KEY_DIRECTORY}/config") else ""
     alias = re.search(rf"(?im)^\s*Host +{re.escape(host)} *\n(?:(?!\s*Host ).*\n)*?\s*HostName +(\S+)", config)
-    address = resolve(context.stage, context.node, alias[1] if alias else host)
+    address = resolve(context.sim, context.node, alias[1] if alias else host)
     if address is None:
         raise CommandUsageError(f"ssh: Could not resolve hostname {host}: Name or service not known", 255)
-    target = connect_ssh(context.stage, context.node, address)
+    target = connect_ssh(context.sim, context.node, address)
     if isinstance(target, ConnectFailure):
-        network = context.stage.network
+        network = context.sim.network
         devices = (network.power_switch, network.hypervisor, *network.bmcs.values())
         if target is ConnectFailure.REFUSED and address in devices and address in network.hosts:
             raise FenceDeviceLoginError(f"logging in to {host}, which only answers fence agents")
@@ -102,11 +102,11 @@ def _transfer(context: MachineContext, operands: list[str], recursive: bool, kee
             context.err(f"{fault}\n")
             status = 1
             continue
-        tree = context.stage.machines[node].files
+        tree = context.sim.machines[node].files
         paths = _expand_pattern(tree, path) or [path]
         if is_rsync and recursive and tree.is_dir(path):
-            machine = context.stage.machines[goal_node]
-            context.stage.machines[goal_node] = replace(machine, files=machine.files.mkdir(goal, parents=True))
+            machine = context.sim.machines[goal_node]
+            context.sim.machines[goal_node] = replace(machine, files=machine.files.mkdir(goal, parents=True))
             paths = [f"{path}/{name}" for name in tree.listdir(path)] if source.endswith("/") else paths
         for path in paths:
             status = _copy(context, (node, path, source), (goal_node, goal, target), recursive, keep) or status
@@ -132,7 +132,7 @@ def _copy(
     context: MachineContext, source: tuple[str, str, str], goal: tuple[str, str, str], recursive: bool, keep: bool
 ) -> int:
     node, path, shown = source
-    tree = context.stage.machines[node].files
+    tree = context.sim.machines[node].files
     entry = tree.find(path)
     local = shown.rpartition(":")[2]
     if entry is None:
@@ -149,7 +149,7 @@ def _copy(
 
 
 def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: str, keep: bool) -> None:
-    machine = context.stage.machines[node]
+    machine = context.sim.machines[node]
     files = machine.files
     if files.is_dir(goal):
         goal = f"{goal.rstrip('/')}/{path.rpartition('/')[2]}"
@@ -162,4 +162,4 @@ def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: 
             continue
         entry = replace(entry, mtime=mtime) if old is None or keep else replace(old, content=entry.content, mtime=mtime)
         files = files.put(target_path, entry)
-    MachineFiles(context.stage, node).change(files)
+    MachineFiles(context.sim, node).change(files)

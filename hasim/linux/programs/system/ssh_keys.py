@@ -56,10 +56,10 @@ def ssh_copy_id(context: MachineContext, arguments: list[str]) -> int:
         node = connect_to_host(context, host).node
     except FenceDeviceLoginError:
         return context.report_no_effect("an SSH key on a fence device")
-    machine, path = context.stage.machines[node], f"{KEY_DIRECTORY}/authorized_keys"
+    machine, path = context.sim.machines[node], f"{KEY_DIRECTORY}/authorized_keys"
     known = machine.files.read(path) if machine.files.is_file(path) else ""
     if key not in known:
-        context.stage.machines[node] = machine.with_file(path, known + key, now=context.now, mode=0o600)
+        context.sim.machines[node] = machine.with_file(path, known + key, now=context.now, mode=0o600)
     context.out(f"Number of key(s) added: {int(key not in known)}\n")
     return context.report_no_effect("an SSH key")
 

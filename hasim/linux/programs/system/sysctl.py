@@ -31,7 +31,7 @@ def sysctl(context: MachineContext, arguments: list[str]) -> int:
             status = context.fail(f"sysctl: cannot stat {kernel.get_path(name)}: No such file or directory", 255)
             continue
         if is_assignment:
-            context.stage.machines[context.node] = changed
+            context.sim.machines[context.node] = changed
             ineffective += [] if name in kernel.EFFECTIVE else [name]
         elif not (value := kernel.get_parameter(context.machine, name)):
             raise Unsupported(f"the kernel parameter {name}")

@@ -7,9 +7,9 @@ import re
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.filesystem import FileType, normalize_path
 from hasim.linux.log import syslog
+from hasim.linux.network.reachability import lookup_hosts_file
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt
-from hasim.linux.reachability import lookup_hosts_file
 from hasim.linux.time_formats import DAYS, MONTHS, format_date, resolve_tz_variable, to_local_time
 
 
@@ -19,9 +19,7 @@ def date(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt("date", arguments, "ud:RIs:", ("utc", "date=", "iso-8601", "set="), refused="r=")
     if parsed.has("s", "set"):
         return context.report_no_effect("setting the clock")
-    name = (
-        "UTC" if parsed.has("u", "utc") else resolve_tz_variable(context.environment.get("TZ", context.stage.timezone))
-    )
+    name = "UTC" if parsed.has("u", "utc") else resolve_tz_variable(context.environment.get("TZ", context.sim.timezone))
     date_spec = parsed.get("d") or parsed.get("date")
     if date_spec and not re.fullmatch(r"@\d+|now", date_spec):
         raise CommandUsageError(f"not simulated by hasim: the date {date_spec}", 3)
@@ -56,7 +54,7 @@ def _find_fqdn(context: MachineContext) -> str:
 
 def _set_hostname(context: MachineContext, name: str) -> int:
     """Accept the node's own name with any domain, or its alias in /etc/hosts. Raises Unsupported for other names."""
-    is_alias = lookup_hosts_file(context.stage, context.node, name) == context.stage.network.addresses[context.node]
+    is_alias = lookup_hosts_file(context.sim, context.node, name) == context.sim.network.addresses[context.node]
     if name.partition(".")[0] != context.node.partition(".")[0] and not is_alias:
         raise Unsupported(f"renaming {context.node} to {name} (choose the names with Session(nodes=[...]))")
     context.files.write("/etc/hostname", name + "\n")
@@ -71,7 +69,7 @@ def hostname(context: MachineContext, arguments: list[str]) -> int:
         return _set_hostname(context, parsed.operands[0])
     fqdn = _find_fqdn(context)
     answers = {"s": context.node.partition(".")[0], "f": fqdn, "l": fqdn, "d": fqdn.partition(".")[2]}
-    answers |= {"i": context.stage.network.addresses[context.node], "I": " ".join(context.machine.addresses) + " "}
+    answers |= {"i": context.sim.network.addresses[context.node], "I": " ".join(context.machine.addresses) + " "}
     context.out((answers[parsed.options[-1][0][0]] if parsed.options else context.node) + "\n")
     return 0
 
@@ -97,9 +95,9 @@ def timedatectl(context: MachineContext, arguments: list[str]) -> int:
         return context.report_no_effect(f"timedatectl {arguments[0]}")
     if arguments not in ([], ["status"]):
         raise Unsupported(f"timedatectl {arguments[0]}")
-    moment = to_local_time(context.now, context.stage.timezone)
+    moment = to_local_time(context.now, context.sim.timezone)
     context.out(f"      Local time: {DAYS[moment.weekday()]} {moment:%Y-%m-%d %H:%M:%S} {moment.tzname()}\n")
-    context.out(f"       Time zone: {context.stage.timezone} ({moment.tzname()}, {moment:%z})\n")
+    context.out(f"       Time zone: {context.sim.timezone} ({moment.tzname()}, {moment:%z})\n")
     return 0
 
 
@@ -152,9 +150,9 @@ def uptime(context: MachineContext, arguments: list[str]) -> int:
     """uptime"""
     if arguments:
         raise Unsupported(f"uptime {' '.join(arguments)}")
-    minutes = (context.stage.time - context.machine.booted) // 60_000
+    minutes = (context.sim.time - context.machine.booted) // 60_000
     up = f"{minutes // 60}:{minutes % 60:02d}" if minutes >= 60 else f"{minutes} min"
-    moment = to_local_time(context.now, context.stage.timezone)
+    moment = to_local_time(context.now, context.sim.timezone)
     context.out(f" {moment:%H:%M:%S} up {up},  1 user,  load average: 0.00, 0.01, 0.05\n")
     return 0
 
@@ -198,5 +196,5 @@ def logger(context: MachineContext, arguments: list[str]) -> int:
     """logger [-t TAG] TEXT..."""
     parsed = getopt("logger", arguments, "t:", ("tag=",), idle="p= priority=", refused="i s")
     tag = parsed.get("t") or parsed.get("tag", context.user)
-    syslog(context.stage, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())
+    syslog(context.sim, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())
     return 0

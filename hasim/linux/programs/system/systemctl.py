@@ -6,9 +6,10 @@ from collections.abc import Callable
 from functools import partial
 
 from hasim.cib import Unsupported
-from hasim.linux import firewall, power
+from hasim.linux import power
 from hasim.linux.filesystem import FileType
-from hasim.linux.interface_limits import reject_changed_settings
+from hasim.linux.network import firewall
+from hasim.linux.network.interface_limits import reject_changed_settings
 from hasim.linux.packages.spellings import is_skipped_unit, reject_skipped_package
 from hasim.linux.power import power_off, power_reset, shut_down
 from hasim.linux.process import TERM, kill
@@ -144,9 +145,9 @@ def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
         if name == "firewalld.service" and verb != "stop":
             is_kept = verb == "start" and context.machine.is_active(name)
             settings = context.machine.zones if is_kept else firewall.read_permanent_settings(context.tree)
-            context.err(firewall.enforce_rules(context.stage, context.node, settings))
+            context.err(firewall.enforce_rules(context.sim, context.node, settings))
         try:
-            context.run_once(partial(_ACTIONS[verb], context.stage, context.node, name))
+            context.run_once(partial(_ACTIONS[verb], context.sim, context.node, name))
             waited.append(name)
         except systemd.UnknownUnitError:
             status = 5
@@ -238,7 +239,7 @@ def _reload_service(context: MachineContext, parsed: ParsedOptions, verb: str, n
         if not context.machine.is_active(name):
             raise CommandUsageError(f"{name} is not active, cannot reload.")
         words = tuple(word for word in commands[0].words if not word.startswith("$"))
-        if run_command(context.stage, context.node, words, {}):
+        if run_command(context.sim, context.node, words, {}):
             return 1
     return 0
 
@@ -250,18 +251,18 @@ def _kill(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
     for name in names:
         for process in [p for p in context.machine.processes.by_pid.values() if p.unit == name]:
             if context.machine.find_process(process.pid):
-                kill(context.stage, context.node, process.pid, TERM if signal is None else signal)
+                kill(context.sim, context.node, process.pid, TERM if signal is None else signal)
                 context.check_power()
     return 0
 
 
 def _reset_failed(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
-    systemd.reset_failed(context.stage, context.node, names)
+    systemd.reset_failed(context.sim, context.node, names)
     return 0
 
 
 def _daemon_reload(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
-    systemd.reload(context.stage, context.node)
+    systemd.reload(context.sim, context.node)
     return 0
 
 
@@ -274,7 +275,7 @@ def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
         if unit is None:
             raise CommandUsageError(_format_missing_unit_file(context, verb, name))
         _make_links(context, parsed, unit)
-    systemd.reload(context.stage, context.node)
+    systemd.reload(context.sim, context.node)
     return _change(context, parsed, "start", names) if "now" in parsed else 0
 
 
@@ -303,7 +304,7 @@ def _disable(context: MachineContext, parsed: ParsedOptions, verb: str, names: l
             raise CommandUsageError(_format_missing_unit_file(context, verb, name))
         for link in unitfile.list_enablement_links(unit):
             _remove_link(context, parsed, link)
-    systemd.reload(context.stage, context.node)
+    systemd.reload(context.sim, context.node)
     return _change(context, parsed, "stop", names) if "now" in parsed else 0
 
 
@@ -335,7 +336,7 @@ def _mask(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
             _report_link(
                 context, parsed, f"Created symlink {'from ' if old else ''}{path} {'to' if old else '→'} /dev/null.\n"
             )
-    systemd.reload(context.stage, context.node)
+    systemd.reload(context.sim, context.node)
     return 0
 
 
@@ -456,9 +457,9 @@ def _list_unit_files(context: MachineContext, parsed: ParsedOptions, verb: str, 
 
 def _power(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     if parsed.has("f", "force"):
-        (power.power_reset if verb == "reboot" else power.power_off)(context.stage, context.node)
+        (power.power_reset if verb == "reboot" else power.power_off)(context.sim, context.node)
     else:
-        power.shut_down(context.stage, context.node, again=verb == "reboot")
+        power.shut_down(context.sim, context.node, again=verb == "reboot")
     return 0
 
 
@@ -488,11 +489,11 @@ _NEED_UNITS = frozenset(
 
 def _shut_down(context: MachineContext, again: bool, at_once: bool) -> int:
     if not at_once:
-        shut_down(context.stage, context.node, again=again)
+        shut_down(context.sim, context.node, again=again)
     elif again:
-        power_reset(context.stage, context.node)
+        power_reset(context.sim, context.node)
     else:
-        power_off(context.stage, context.node)
+        power_off(context.sim, context.node)
     context.check_power()
     return 0
 

@@ -68,9 +68,9 @@ def _format_active_state(context: MachineContext, state: UnitState) -> str:
             text += f" (Result: {state.result})"
     if not state.since and state.active == "inactive":
         return text
-    epoch = context.stage.start + state.since / 1000
-    ago = _format_time_span((context.stage.time - state.since) // 1000)
-    return f"{text} since {format_systemd_time(epoch, context.stage.timezone)}; {ago} ago"
+    epoch = context.sim.start + state.since / 1000
+    ago = _format_time_span((context.sim.time - state.since) // 1000)
+    return f"{text} since {format_systemd_time(epoch, context.sim.timezone)}; {ago} ago"
 
 
 def _format_time_span(seconds: int) -> str:

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.accounts import GROUP, PASSWD, SHADOW, read_table, with_entry, with_password
+from hasim.linux.network.reachability import find_host_entry
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, split_lines
-from hasim.linux.reachability import find_host_entry
-from hasim.linux.tty import LoginRequest, TerminalWait
+from hasim.linux.shell.tty import LoginRequest, TerminalWait
 
 _FAILED = "passwd: Authentication token manipulation error"
 
@@ -26,7 +26,7 @@ def passwd(context: MachineContext, arguments: list[str]) -> int:
     password = _read_new_password(context, once="stdin" in parsed)
     if password is None:
         context.report_notice(f"passwd cannot prompt here, so any password is accepted for {user}")
-    context.stage.machines[context.node] = with_password(context.machine, user, password, context.now)
+    context.sim.machines[context.node] = with_password(context.machine, user, password, context.now)
     context.out("passwd: all authentication tokens updated successfully.\n")
     return 0
 
@@ -59,12 +59,12 @@ def chpasswd(context: MachineContext, arguments: list[str]) -> int:
             reason = f"user '{user}' does not exist" if colon else "missing new password"
             return context.fail(f"chpasswd: line {number}: {reason}\nchpasswd: error detected, changes ignored")
         machine = with_password(machine, user, password, context.now)
-    context.stage.machines[context.node] = machine
+    context.sim.machines[context.node] = machine
     return 0
 
 
 def _set_entry(context: MachineContext, path: str, name: str, fields: list[str] | None) -> None:
-    context.stage.machines[context.node] = with_entry(context.machine, path, name, fields, context.now)
+    context.sim.machines[context.node] = with_entry(context.machine, path, name, fields, context.now)
 
 
 def _get_user(context: MachineContext, name: str, error: str, status: int = 1) -> list[str]:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Unsupported
-from hasim.linux import libvirt
 from hasim.linux.events import DomainShutdownDue
-from hasim.linux.libvirt import DEFINED, DomainError, find_process, get_definition
 from hasim.linux.process import CONT, STOP, kill
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import command, getopt
+from hasim.linux.services import libvirt
+from hasim.linux.services.libvirt import DEFINED, DomainError, find_process, get_definition
 
 Verb = Callable[[MachineContext, Sequence[str], frozenset[str]], None]
 _URI = "qemu:///system"
@@ -61,25 +61,25 @@ def _start(context: MachineContext, rest: Sequence[str], options: frozenset[str]
     name = _get_domain(context, rest)
     if find_process(context.machine, name) is not None:
         raise DomainError("Domain is already active")
-    libvirt.start(context.stage, context.node, get_definition(context.machine, name))
+    libvirt.start(context.sim, context.node, get_definition(context.machine, name))
     context.out(f"Domain '{name}' started\n\n")
 
 
 def _create(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     text = context.tree.read(context.resolve_path(rest[0] if rest else ""))
-    libvirt.start(context.stage, context.node, text)
+    libvirt.start(context.sim, context.node, text)
     context.out(f"Domain '{libvirt.parse_name(text)}' created from {rest[0]}\n\n")
 
 
 def _define(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = libvirt.define(context.stage, context.node, context.tree.read(context.resolve_path(rest[0] if rest else "")))
+    name = libvirt.define(context.sim, context.node, context.tree.read(context.resolve_path(rest[0] if rest else "")))
     context.out(f"Domain '{name}' defined from {rest[0]}\n\n")
 
 
 def _undefine(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _get_domain(context, rest)
     if get_definition(context.machine, name):
-        context.stage.machines[context.node] = context.machine.without_file(f"{DEFINED}/{name}.xml")
+        context.sim.machines[context.node] = context.machine.without_file(f"{DEFINED}/{name}.xml")
     context.out(f"Domain '{name}' has been undefined\n\n")
 
 
@@ -92,13 +92,13 @@ def _get_active_domain(context: MachineContext, rest: Sequence[str]) -> str:
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _get_active_domain(context, rest)
-    context.stage.schedule(libvirt.SHUTDOWN, DomainShutdownDue(name), context.node)
+    context.sim.schedule(libvirt.SHUTDOWN, DomainShutdownDue(name), context.node)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 
 def _destroy(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _get_active_domain(context, rest)
-    libvirt.destroy(context.stage, context.node, name)
+    libvirt.destroy(context.sim, context.node, name)
     context.out(f"Domain '{name}' destroyed\n\n")
 
 
@@ -113,7 +113,7 @@ def _resume(context: MachineContext, rest: Sequence[str], options: frozenset[str
 def _signal(context: MachineContext, name: str, signal: int) -> None:
     process = find_process(context.machine, name)
     if process is not None:
-        kill(context.stage, context.node, process.pid, signal)
+        kill(context.sim, context.node, process.pid, signal)
     context.out(f"Domain '{name}' {'suspended' if signal == STOP else 'resumed'}\n\n")
 
 
@@ -133,7 +133,7 @@ def _migrate(context: MachineContext, rest: Sequence[str], options: frozenset[st
     if len(rest) < 2:
         raise DomainError("command 'migrate' requires <desturi> option")
     host = rest[1].partition("://")[2].partition("/")[0].rpartition("@")[2]
-    libvirt.migrate(context.stage, context.node, name, host)
+    libvirt.migrate(context.sim, context.node, name, host)
 
 
 def _uri(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:

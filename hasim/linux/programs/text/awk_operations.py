@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.linux.execution_budget import spend
 from hasim.linux.programs.text.awk_runtime import AwkRuntime, LoopExit, substitute
 from hasim.linux.programs.text.awk_values import (
     AwkError,
@@ -16,6 +15,7 @@ from hasim.linux.programs.text.awk_values import (
     to_number,
     to_string,
 )
+from hasim.util.execution_budget import spend
 
 _STATEMENT = 2
 """The steps of the budget that a statement costs."""

@@ -6,9 +6,9 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import AWK, PatternError, PosixRegex, RegexMatch, compile_regex
 from hasim.linux.programs.text import awk_values
+from hasim.util.execution_budget import spend
+from hasim.util.posix_regex import AWK, PatternError, PosixRegex, RegexMatch, compile_regex
 
 
 class NextRecord(Exception):

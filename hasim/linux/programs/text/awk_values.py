@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-from hasim.linux.execution_budget import measure_format, spend
+from hasim.util.execution_budget import measure_format, spend
 
 _NUMBER = re.compile(r"\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?")
 

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from functools import cmp_to_key
 
 from hasim.cib import Unsupported
-from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import ENDLESS_DEVICES
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import (
@@ -22,6 +21,7 @@ from hasim.linux.programs.program_base import (
     split_lines,
 )
 from hasim.linux.programs.raw_data import generate_data
+from hasim.util.execution_budget import spend
 
 
 @command("cat")

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 from hasim.cib import Unsupported
 from hasim.linux.filesystem import normalize_path
-from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex, compile_regex
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import (
     CommandUsageError,
@@ -21,6 +20,7 @@ from hasim.linux.programs.program_base import (
 )
 from hasim.linux.programs.real_names import reject_real_file
 from hasim.linux.shell import globbing
+from hasim.util.posix_regex import BASIC, EGREP, PatternError, PosixRegex, compile_regex
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"
 _LONG = [

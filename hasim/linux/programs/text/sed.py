@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Unsupported
-from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import PosixRegex, RegexMatch
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, command, getopt, read_inputs, resolve_operand
 from hasim.linux.programs.text.sed_parser import SedAddress, SedCommand, SedError, parse_script
+from hasim.util.execution_budget import spend
+from hasim.util.posix_regex import PosixRegex, RegexMatch
 
 _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file=")
 

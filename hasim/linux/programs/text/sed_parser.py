@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, field
 
 from hasim.cib import Unsupported
-from hasim.linux.posix_regex import PatternError, PosixRegex, RegexSyntax, compile_regex
+from hasim.util.posix_regex import PatternError, PosixRegex, RegexSyntax, compile_regex
 
 _BASIC = RegexSyntax(basic=True, leading="itself", controls=True)
 _EXTENDED = RegexSyntax(controls=True, lone=False)

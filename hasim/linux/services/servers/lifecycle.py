@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from hasim.linux.events import ProcessSignalled
-from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import on
+from hasim.linux.network.reachability import resolve
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, Process, finish, spawn
-from hasim.linux.reachability import resolve
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon, launch_idle_process
 from hasim.linux.services.httpd import find_listeners
 from hasim.linux.services.servers import haproxy, mysql, nginx
 from hasim.linux.services.servers.config import ServerConfig, ServerError
 from hasim.linux.services.unitfile import read_unit
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -70,12 +70,12 @@ _STOP_SIGNALS = (TERM, INT, SIGNALS["QUIT"])
 _RELOAD_SIGNALS = (HUP, SIGNALS["USR2"])
 
 
-def start_server(stage: MutableWorld, node: str, words: Sequence[str], *, unit: str = "", **data: Any) -> int:
+def start_server(sim: MutableWorld, node: str, words: Sequence[str], *, unit: str = "", **data: Any) -> int:
     """Start a server and return its PID.
 
     Parameters
     ----------
-    stage : MutableWorld
+    sim : MutableWorld
         The simulation.
     node : str
         The machine.
@@ -91,24 +91,24 @@ def start_server(stage: MutableWorld, node: str, words: Sequence[str], *, unit: 
     ServerError
         If the configuration is invalid, or a socket cannot be bound.
     """
-    program, config = SERVER_PROGRAMS[words[0]], _load_config(stage, node, words)
+    program, config = SERVER_PROGRAMS[words[0]], _load_config(sim, node, words)
     name, title = words[0].rpartition("/")[2], program.title.format(command=" ".join(words))
     data = {**data, "server": config, "words": tuple(words), "directory": config.directory}
-    pid = spawn(stage, node, name, title, user=program.user, unit=unit, data=data)
+    pid = spawn(sim, node, name, title, user=program.user, unit=unit, data=data)
     try:
         if config.pid_file:
-            stage.machines[node] = stage.machines[node].with_file(config.pid_file, f"{pid}\n", now=stage.now)
+            sim.machines[node] = sim.machines[node].with_file(config.pid_file, f"{pid}\n", now=sim.now)
     except OSError as error:
-        finish(stage, node, pid, 1)
+        finish(sim, node, pid, 1)
         raise ServerError(f"{name}: cannot create {config.pid_file}: {error.strerror}") from None
     return pid
 
 
-def _load_config(stage: MutableWorld, node: str, words: Sequence[str], own_pid: int = 0) -> ServerConfig:
+def _load_config(sim: MutableWorld, node: str, words: Sequence[str], own_pid: int = 0) -> ServerConfig:
     """Read the configuration and check that its sockets are available."""
-    machine, program = stage.machines[node], SERVER_PROGRAMS[words[0]]
+    machine, program = sim.machines[node], SERVER_PROGRAMS[words[0]]
     config = program.read_config(machine, list(words[1:]))
-    sockets = tuple((resolve(stage, node, host) or host, port) for host, port in config.listen)
+    sockets = tuple((resolve(sim, node, host) or host, port) for host, port in config.listen)
     for address, port in sockets:
         is_local = not address or address.startswith("127.") or address in machine.addresses
         if not is_local and not (
@@ -132,34 +132,34 @@ def find_server(machine: Machine, pid_file: str) -> Process | None:
 
 
 @daemon(*SERVER_PROGRAMS)
-def _launch_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
-    if stage.machines[node].files.read(request.words[0]):  # a script, such as the placeholder of an imported cluster
-        return launch_idle_process(stage, node, request)
+def _launch_unit(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+    if sim.machines[node].files.read(request.words[0]):  # a script, such as the placeholder of an imported cluster
+        return launch_idle_process(sim, node, request)
     try:
-        return LaunchResult(start_server(stage, node, request.words, unit=request.unit.name))
+        return LaunchResult(start_server(sim, node, request.words, unit=request.unit.name))
     except ServerError as error:
-        syslog(stage, node, request.words[0].rpartition("/")[2], str(error))
+        syslog(sim, node, request.words[0].rpartition("/")[2], str(error))
         return LaunchResult(status=1)
 
 
 @on(ProcessSignalled)
-def _on_signal(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
-    node, machine = event.node, stage.machines[event.node]
+def _on_signal(sim: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+    node, machine = event.node, sim.machines[event.node]
     process = machine.find_process(event.data.pid)
     if process is None or "words" not in process.data:
         return
     if event.data.signal in _RELOAD_SIGNALS:
         try:
-            config = _load_config(stage, node, process.data["words"], process.pid)
+            config = _load_config(sim, node, process.data["words"], process.pid)
         except ServerError as error:  # The server keeps its old configuration.
-            syslog(stage, node, process.name, str(error), process.pid)
+            syslog(sim, node, process.name, str(error), process.pid)
             return
         reloaded = replace(process, data={**process.data, "server": config})
-        stage.machines[node] = replace(machine, processes=machine.processes.add(reloaded))
+        sim.machines[node] = replace(machine, processes=machine.processes.add(reloaded))
     elif event.data.signal in _STOP_SIGNALS:
         if pid_file := process.data["server"].pid_file:
-            stage.machines[node] = machine.without_file(pid_file)
-        finish(stage, node, process.pid)
+            sim.machines[node] = machine.without_file(pid_file)
+        finish(sim, node, process.pid)
 
 
 def find_placeholder_port(machine: Machine, unit: str) -> int:

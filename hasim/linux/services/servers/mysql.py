@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import Machine
 from hasim.linux.services.servers.config import (
@@ -17,6 +16,7 @@ from hasim.linux.services.servers.config import (
     list_included_files,
 )
 from hasim.linux.storage.mounting import propagate_changes
+from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.linux.mutable_world import MutableWorld
@@ -110,19 +110,19 @@ def render_data_files(datadir: str, databases: Collection[str] = SYSTEM_DATABASE
     return {f"{datadir}/{name}/{DATABASE_MARKER}": "" for name in databases}
 
 
-def create_databases(stage: MutableWorld, node: str, datadir: str, names: Collection[str] = SYSTEM_DATABASES) -> None:
+def create_databases(sim: MutableWorld, node: str, datadir: str, names: Collection[str] = SYSTEM_DATABASES) -> None:
     """Create empty databases, by default those of a new data directory. Raises OSError."""
-    machine = stage.machines[node]
+    machine = sim.machines[node]
     for path, text in render_data_files(datadir, names).items():
-        machine = machine.with_file(path, text, now=stage.now)
-    update_data(stage, node, machine.files)
+        machine = machine.with_file(path, text, now=sim.now)
+    update_data(sim, node, machine.files)
 
 
-def update_data(stage: MutableWorld, node: str, files: FileSystem) -> None:
+def update_data(sim: MutableWorld, node: str, files: FileSystem) -> None:
     """Replace a machine's files, also on the other machines that mount the same cluster file system."""
-    before = stage.machines[node].files
-    stage.machines[node] = replace(stage.machines[node], files=files)
-    propagate_changes(stage, node, before)
+    before = sim.machines[node].files
+    sim.machines[node] = replace(sim.machines[node], files=files)
+    propagate_changes(sim, node, before)
 
 
 def list_databases(files: FileSystem, datadir: str) -> list[str]:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from functools import partial
 
 from hasim.cib import Dialect
-from hasim.linux.interface_limits import reject_other_interface
-from hasim.linux.reachability import can_ping, resolve
-from hasim.pacemaker.corosync.conf import AUTHKEY, PATH, ConfError, read_conf
+from hasim.cluster.corosync.conf import AUTHKEY, PATH, ConfError, read_conf
+from hasim.linux.network.interface_limits import reject_other_interface
+from hasim.linux.network.reachability import can_ping, resolve
 from hasim.tools.crm.bootstrap.dialog import Dialog
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host
@@ -52,8 +52,8 @@ def get_failure_detection_time(host: Host) -> int:
 
 def can_ping_host(host: Host, name: str) -> bool:
     """Return whether a name or address answers a ping from a host."""
-    address = resolve(host.context.stage, host.name, name)
-    return address is not None and can_ping(host.context.stage, host.name, address)
+    address = resolve(host.context.sim, host.name, name)
+    return address is not None and can_ping(host.context.sim, host.name, address)
 
 
 def list_default_addresses(dialog: Dialog) -> list[str]:

@@ -6,10 +6,10 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
+from hasim.tools.common.options import Option, ParsedArgs, UsageError, format_usage, parse_args
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import get_local_host
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.options import Option, ParsedArgs, UsageError, format_usage, parse_args
 
 HELP = Option("help", "h", "help", help="show this help")
 COMMON_OPTIONS = (

@@ -7,8 +7,9 @@ from collections.abc import Callable
 from functools import partial
 
 from hasim.cib import Unsupported
-from hasim.linux.reachability import is_address
+from hasim.linux.network.reachability import is_address
 from hasim.tools import csync2
+from hasim.tools.common.options import Option, OptionArity, make_unsupported_options
 from hasim.tools.crm.bootstrap.corosync_setup import can_ping_host, init_corosync, list_default_addresses
 from hasim.tools.crm.bootstrap.dialog import COMMON_OPTIONS, Dialog, parse_options
 from hasim.tools.crm.bootstrap.node_setup import REMOTE_KEY, create_ssh_key, start_node, write_csync2_config
@@ -17,7 +18,6 @@ from hasim.tools.crm.bootstrap.sbd_setup import configure_fencing, init_sbd, val
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host, connect, list_cluster_nodes
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.options import Option, OptionArity, make_unsupported_options
 
 _VALUE = OptionArity.VALUE
 INTERFACE = Option("interface", "i", "interface", _VALUE, "interface or address for Corosync; repeat for a second ring")

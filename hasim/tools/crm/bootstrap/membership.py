@@ -5,12 +5,13 @@ from __future__ import annotations
 import shlex
 
 from hasim.cib import Cib, Unsupported
-from hasim.linux.firewall import describe_bypass
+from hasim.cluster.corosync.conf import AUTHKEY, PATH
+from hasim.cluster.sbd.state import read_settings, read_sysconfig
 from hasim.linux.kernel_modules import WATCHDOGS
 from hasim.linux.machine import COROSYNC_PORT
-from hasim.pacemaker.corosync.conf import AUTHKEY, PATH
-from hasim.pacemaker.sbd.state import read_settings, read_sysconfig
+from hasim.linux.network.firewall import describe_bypass
 from hasim.tools import csync2
+from hasim.tools.common.options import Option, OptionArity
 from hasim.tools.crm.bootstrap.corosync_setup import add_node, apply_conf, ask_ring_address, load_conf
 from hasim.tools.crm.bootstrap.dialog import COMMON_OPTIONS, Dialog, parse_options
 from hasim.tools.crm.bootstrap.init import INTERFACE, SSH_OPTIONS, WATCHDOG
@@ -26,7 +27,6 @@ from hasim.tools.crm.bootstrap.sbd_setup import adjust_timeouts, load_watchdog, 
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import Host, connect, connect_all
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.options import Option, OptionArity
 
 _NODE = Option("cluster-node", "c", "cluster-node", OptionArity.VALUE, "name or address of a cluster node")
 _JOIN_OPTIONS = (*COMMON_OPTIONS, _NODE, INTERFACE, WATCHDOG, *SSH_OPTIONS)
@@ -108,7 +108,7 @@ def _add_local_node(dialog: Dialog, hosts: list[Host], cib: Cib) -> None:
         local.run("systemctl stop corosync")
         raise CommandError(f'Cannot see peer node "{seed.name}", please check the communication IP')
     for host in hosts:
-        local.context.err(describe_bypass(local.context.stage, host.name, f"{COROSYNC_PORT}/udp"))
+        local.context.err(describe_bypass(local.context.sim, host.name, f"{COROSYNC_PORT}/udp"))
     if conf.count("quorum.device"):
         dialog.inform("Starting corosync-qdevice.service")
         local.check("systemctl", "enable", "--now", "corosync-qdevice")

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from hasim.cluster.corosync import conf
+from hasim.cluster.sbd import state as sbd
 from hasim.linux.accounts import check_password, with_password
-from hasim.pacemaker.corosync import conf
-from hasim.pacemaker.sbd import state as sbd
 from hasim.tools import csync2
 from hasim.tools.crm.bootstrap.corosync_setup import list_default_addresses, load_conf
 from hasim.tools.crm.bootstrap.dialog import Dialog
@@ -50,7 +50,7 @@ def start_node(dialog: Dialog) -> None:
     _open_firewall(local)
     has_password = check_password(local.machine, "hacluster", None)
     if not has_password:
-        local.context.stage.machines[local.name] = with_password(local.machine, "hacluster", _PASSWORD)
+        local.context.sim.machines[local.name] = with_password(local.machine, "hacluster", _PASSWORD)
     local.run(f"rm -f {CIB_FILES}; systemctl enable --now csync2.socket")
     if local.run("systemctl enable --now hawk.service")[0]:
         dialog.warn("Hawk not installed - not configuring web management interface.")

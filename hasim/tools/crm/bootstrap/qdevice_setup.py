@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.firewall import describe_bypass
-from hasim.linux.reachability import find_machine, resolve
-from hasim.pacemaker.sbd.state import read_settings, read_sysconfig
+from hasim.cluster.sbd.state import read_settings, read_sysconfig
+from hasim.linux.network.firewall import describe_bypass
+from hasim.linux.network.reachability import find_machine, resolve
 from hasim.tools.crm.bootstrap.corosync_setup import apply_conf, can_ping_host, load_conf
 from hasim.tools.crm.bootstrap.dialog import Dialog
 from hasim.tools.crm.bootstrap.sbd_setup import (
@@ -62,7 +62,7 @@ def _require_package(host: Host, package: str) -> None:
 
 def _find_qnetd_machine(local: Host, name: str) -> str:
     """Return the machine with a name or address; empty for a host outside the session, which is always ready."""
-    return find_machine(local.context.stage, local.name, resolve(local.context.stage, local.name, name) or "")
+    return find_machine(local.context.sim, local.name, resolve(local.context.sim, local.name, name) or "")
 
 
 def _ask_device_options(dialog: Dialog) -> dict[str, str]:
@@ -91,7 +91,7 @@ def init_qdevice(dialog: Dialog) -> None:
         _require_package(host, "corosync-qdevice")
     if _find_qnetd_machine(local, keys["host"]):
         server = connect(dialog.shell, keys["host"])
-        server.context.err(describe_bypass(server.context.stage, server.name, "5403/tcp"))
+        server.context.err(describe_bypass(server.context.sim, server.name, "5403/tcp"))
         _require_package(server, "corosync-qnetd")
         dialog.inform(f"Starting corosync-qnetd.service on {keys['host']}")
         server.check("systemctl", "enable", "--now", "corosync-qnetd")

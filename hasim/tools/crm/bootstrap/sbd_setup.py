@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
+from hasim.cluster.sbd.disk import STORAGES, find_initialised_disk, resolve_disk_path
+from hasim.cluster.sbd.state import PATH, read_settings, read_sysconfig
 from hasim.linux.kernel_modules import AT_BOOT, WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.storage.device_paths import explain_missing_disk
-from hasim.pacemaker.sbd.disk import STORAGES, find_initialised_disk, resolve_disk_path
-from hasim.pacemaker.sbd.state import PATH, read_settings, read_sysconfig
 from hasim.tools.crm.bootstrap.corosync_setup import get_failure_detection_time, load_conf
 from hasim.tools.crm.bootstrap.dialog import Dialog
 from hasim.tools.crm.command_tree import CommandError
@@ -80,7 +80,7 @@ def validate_disks(host: Host, paths: list[str]) -> None:
     if len(paths) > 3:
         raise CommandError("Maximum number of SBD device is 3")
     for path in paths:
-        if not path or resolve_disk_path(host.context.stage, host.name, path) is None:
+        if not path or resolve_disk_path(host.context.sim, host.name, path) is None:
             hint = f"hasim: the shared disks for SBD are {', '.join(STORAGES)}."
             problem = "is not a shared disk" if path and host.files.exists(path) else "doesn't look like a block device"
             raise CommandError(f"{path} {problem}\n{hint}{explain_missing_disk(host.machine, path)}")
@@ -124,7 +124,7 @@ def configure_fencing(dialog: Dialog) -> None:
     if not devices:
         local.check("crm", "configure", "property", "stonith-watchdog-timeout=-1", "stonith-enabled=true")
         return
-    if disk := find_initialised_disk(local.context.stage, local.name, devices[0]):
+    if disk := find_initialised_disk(local.context.sim, local.name, devices[0]):
         # The plugin sets this value itself, but fails its first start when it has to.
         dialog.raise_stonith_timeout(disk.times.msgwait * 12 // 10 * 12 // 10)
     if not _has_fence_device(dialog):
@@ -149,7 +149,7 @@ def adjust_timeouts(dialog: Dialog, hosts: list[Host]) -> None:
         return
     settings = read_settings(read_sysconfig(local.machine.files))
     fencing = 2 * settings.timeout
-    if settings.devices and (disk := find_initialised_disk(local.context.stage, local.name, settings.devices[0])):
+    if settings.devices and (disk := find_initialised_disk(local.context.sim, local.name, settings.devices[0])):
         can_race = len(hosts) == 2 and not load_conf(local).count("quorum.device")
         fencing = disk.times.msgwait + (_DELAY_MAX if can_race else 0)
         if _has_fence_device(dialog):

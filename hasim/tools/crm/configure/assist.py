@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from hasim.cib import Element
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.language.agents import get_agent_name
+from hasim.tools.crm.language.create import create
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.formatter.clauses import format_agent
+from hasim.tools.crm.language.object_index import CibObject
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.agents import get_agent_name
-from hasim.tools.crmsh.create import create
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.formatter.clauses import format_agent
-from hasim.tools.crmsh.object_index import CibObject
 
 LEVEL = CommandLevel("assist", "several edits of the configuration in one command", needs_cib=True)
 

@@ -6,10 +6,10 @@ from hasim.cib import Unsupported
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.level import LEVEL
+from hasim.tools.crm.language.formatter.dot_graph import MissingTemplateError, render_dot
+from hasim.tools.crm.language.schema import SCHEMAS, CibSchema
+from hasim.tools.crm.language.validation import expand_template
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.formatter.dot_graph import MissingTemplateError, render_dot
-from hasim.tools.crmsh.schema import SCHEMAS, CibSchema
-from hasim.tools.crmsh.validation import expand_template
 
 
 @LEVEL.command("schema", "[schema_st]")

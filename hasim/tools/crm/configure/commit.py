@@ -9,12 +9,12 @@ from hasim.cib import Cib, Element
 from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset
 from hasim.cib.schema.integrity import find_schema_violations
 from hasim.tools.crm.configure.selection import build_partial_cib
+from hasim.tools.crm.language.diagnostics import DiagnosticList
+from hasim.tools.crm.language.draft_cib import DraftCib, Key
+from hasim.tools.crm.language.validation import check_objects
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.diagnostics import DiagnosticList
-from hasim.tools.crmsh.draft_cib import DraftCib, Key
-from hasim.tools.crmsh.validation import check_objects
-from hasim.tools.low_level.schema_errors import format_schema_errors
-from hasim.tools.low_level.verify_config import verify_configuration
+from hasim.tools.pacemaker.schema_errors import format_schema_errors
+from hasim.tools.pacemaker.verify_config import verify_configuration
 
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
 _NO_SUCH = 105

@@ -7,17 +7,17 @@ from hasim.linux.programs.registry import lookup
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.level import LEVEL
+from hasim.tools.crm.language.agents import AgentMetadata, get_agent, get_agent_name
+from hasim.tools.crm.language.create import append_operation
+from hasim.tools.crm.language.diagnostics import DiagnosticList
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.ids import make_id
+from hasim.tools.crm.language.load import replace_objects
+from hasim.tools.crm.language.object_index import CibObject
+from hasim.tools.crm.language.object_kinds import is_promotable
+from hasim.tools.crm.language.parser.tokenizer import tokenize
+from hasim.tools.crm.language.validation import expand_template
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
-from hasim.tools.crmsh.create import append_operation
-from hasim.tools.crmsh.diagnostics import DiagnosticList
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.ids import make_id
-from hasim.tools.crmsh.load import replace_objects
-from hasim.tools.crmsh.object_index import CibObject
-from hasim.tools.crmsh.object_kinds import is_promotable
-from hasim.tools.crmsh.parser.tokenizer import tokenize
-from hasim.tools.crmsh.validation import expand_template
 
 
 def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Unsupported
-from hasim.linux.tty import TERMINAL_HINT, EditRequest
+from hasim.linux.shell.tty import TERMINAL_HINT, EditRequest
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit_pending
 from hasim.tools.crm.configure.level import LEVEL
+from hasim.tools.crm.language.load import replace_objects
+from hasim.tools.crm.language.parser.tokenizer import split_logical_lines
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.load import replace_objects
-from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
 
 
 @LEVEL.command("edit", "[args ...]")

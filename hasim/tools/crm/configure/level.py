@@ -6,14 +6,14 @@ from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit_draft, leave_configure, store, verify_draft
 from hasim.tools.crm.configure.meta_attributes import set_resource_meta
+from hasim.tools.crm.language.create import create
+from hasim.tools.crm.language.delete import delete, erase, erase_nodes, rename
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.load import METHODS, load
+from hasim.tools.crm.language.object_kinds import BY_KEYWORD
+from hasim.tools.crm.language.properties import PROPERTIES
 from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.create import create
-from hasim.tools.crmsh.delete import delete, erase, erase_nodes, rename
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.load import METHODS, load
-from hasim.tools.crmsh.object_kinds import BY_KEYWORD
-from hasim.tools.crmsh.properties import PROPERTIES
 
 LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=True, on_leave=leave_configure)
 

@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterable
 
 from hasim.cib import Element
 from hasim.tools.crm.configure.commit import store
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.ids import make_id
+from hasim.tools.crm.language.object_index import CibObject
+from hasim.tools.crm.language.object_kinds import CHILD_TAGS, RESOURCE_TAGS, SET_TAGS
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.ids import make_id
-from hasim.tools.crmsh.object_index import CibObject
-from hasim.tools.crmsh.object_kinds import CHILD_TAGS, RESOURCE_TAGS, SET_TAGS
 
 
 def set_meta(shell: CrmShell, resources: Iterable[str], name: str, value: str) -> bool:

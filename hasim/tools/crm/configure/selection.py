@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from hasim.cib import Element
+from hasim.tools.crm.language import constraint_references
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.formatter.clauses import FormatContext
+from hasim.tools.crm.language.normalize import serialize_document
+from hasim.tools.crm.language.object_index import CibObject, ObjectIndex
+from hasim.tools.crm.language.object_kinds import CONTAINER_TAGS, RESOURCE_TAGS
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh import constraint_references
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.formatter.clauses import FormatContext
-from hasim.tools.crmsh.normalize import serialize_document
-from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
-from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS, RESOURCE_TAGS
 
 _REQUIRED_SECTIONS = ("crm_config", "nodes", "resources", "constraints")
 

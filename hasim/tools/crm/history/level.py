@@ -44,7 +44,7 @@ def set_limit(shell: CrmShell, arguments: list[str]) -> bool:
     context, report = get_report(shell)
     times = []
     for text in arguments:
-        parsed = parse_timespec(text, context.now, context.stage.timezone) if text else None
+        parsed = parse_timespec(text, context.now, context.sim.timezone) if text else None
         if text and parsed is None:
             raise Unsupported(f"crm history limit with the time '{text}'")
         times.append(parsed)

@@ -12,7 +12,7 @@ from hasim.linux.programs.system.timespec import parse_log_time
 from hasim.linux.time_formats import to_local_time
 from hasim.tools.crm.history.events import EventIndex, LoggedTransition, LogLine, find_events
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.live_access import NodeContext
+from hasim.tools.runtime.live_access import NodeContext
 
 FOLDER = "/var/cache/crm/history-root/live"
 _HOUR = 3600
@@ -71,25 +71,25 @@ def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryStat
         shell.console.info("Retrieving information from cluster nodes, please wait...")
         lines = {name: list(_read_log(context, name)) for name in _list_readable_nodes(context, report)}
         cib = shell.query_cib() or Cib.parse("<cib><configuration/></cib>")
-        inputs = {name: context.stage.stacks[name].inputs for name in lines}
+        inputs = {name: context.sim.stacks[name].inputs for name in lines}
         report.events = find_events(lines, inputs, cib, context.dialect, report.detail)
     return report, report.events
 
 
 def _list_readable_nodes(context: NodeContext, report: HistoryState) -> list[str]:
     """Return the names of the nodes whose logs can be read: those that are on and reachable."""
-    network = context.stage.network
-    machines = context.stage.machines
+    network = context.sim.network
+    machines = context.sim.machines
     return [
         name
-        for name in sorted(report.nodes or context.stage.nodes)
+        for name in sorted(report.nodes or context.sim.nodes)
         if name in machines and machines[name].on and (name == context.node or network.is_connected(context.node, name))
     ]
 
 
 def _read_log(context: NodeContext, name: str) -> Iterator[LogLine]:
     """Yield the lines of a node's log: of the syslog for Pacemaker 1.1, else of the journal with ISO 8601 dates."""
-    machine, zone = context.stage.machines[name], context.stage.timezone
+    machine, zone = context.sim.machines[name], context.sim.timezone
     old = context.dialect.has_rsyslog
     if old and not machine.files.exists(machine.os.syslog):
         return
@@ -124,7 +124,7 @@ def find_period_end(events: EventIndex) -> float | None:
 def read_scheduler_input(shell: CrmShell, transition: LoggedTransition) -> Cib:
     """Return the CIB that was the scheduler's input for a transition."""
     context, _ = get_report(shell)
-    return context.stage.stacks[transition.dc].inputs[transition.series][transition.number]
+    return context.sim.stacks[transition.dc].inputs[transition.series][transition.number]
 
 
 def format_datetime(shell: CrmShell, time: float | None) -> str:

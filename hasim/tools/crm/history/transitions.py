@@ -9,15 +9,15 @@ from dataclasses import replace
 from hasim.cib import Cib, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import CibFile
+from hasim.tools.common.cib_file import CibFile
+from hasim.tools.common.shadow_cib import get_shadow_path
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.history import state
 from hasim.tools.crm.history.events import LoggedTransition
 from hasim.tools.crm.history.level import LEVEL
+from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
+from hasim.tools.crm.language.schema import CibSchema
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
-from hasim.tools.crmsh.schema import CibSchema
-from hasim.tools.shadow_cib import get_shadow_path
 
 _HEADER = "Date       Start    End       Filename      Client     User       Origin      Tags"
 _RULE = "====       =====    ===       ========      ======     ====       ======      ===="

@@ -7,13 +7,13 @@ import re
 
 from hasim.cib import Cib, CibError, Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cluster.daemons.cibstore import create_empty_cib
 from hasim.linux.programs.registry import lookup
-from hasim.pacemaker.daemons.cibstore import create_empty_cib
+from hasim.tools.common.shadow_cib import get_shadow_path, list_shadow_names
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.levels import cibstatus
 from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.shadow_cib import get_shadow_path, list_shadow_names
 
 LEVEL = CommandLevel("cib", "shadow configurations: try out first, commit later")
 

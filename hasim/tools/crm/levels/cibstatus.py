@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from hasim.cib import Cib, CibError, write_xml
 from hasim.cib.cluster_connection import NotConnectedError
+from hasim.tools.common.shadow_cib import get_shadow_path
 from hasim.tools.crm.arguments import parse_simulation_options
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.shell import CrmShell, EditableCibStatus
-from hasim.tools.shadow_cib import get_shadow_path
 
 LEVEL = CommandLevel("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from hasim.cib.cluster_connection import NotConnectedError
-from hasim.pacemaker.corosync.conf import PATH
+from hasim.cluster.corosync.conf import PATH
 from hasim.tools.crm.bootstrap.corosync_setup import load_conf
 from hasim.tools.crm.bootstrap.init import init_cluster
 from hasim.tools.crm.bootstrap.membership import join_cluster, remove_nodes

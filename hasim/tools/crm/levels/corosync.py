@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from hasim.cib import Unsupported
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.linux.programs.editing import edit_file
-from hasim.linux.tty import TERMINAL_HINT
+from hasim.linux.shell.tty import TERMINAL_HINT
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.hosts import compare_file, connect, copy_file, get_local_host
 from hasim.tools.crm.shell import CrmShell

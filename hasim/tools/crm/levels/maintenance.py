@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure.commit import store
+from hasim.tools.crm.language.create import create
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.create import create
 
 LEVEL = CommandLevel("maintenance", "leave resources alone, and act on them by hand", needs_cib=True)
 
@@ -38,7 +38,7 @@ LEVEL.command("off", "[resource]", help="disable maintenance mode for a resource
 def run_action(shell: CrmShell, arguments: list[str]) -> bool:
     """run an agent action manually while its resource is in maintenance mode: action RESOURCE ACTION [ssh]"""
     from hasim.cib import Unsupported
-    from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
+    from hasim.tools.crm.language.object_kinds import RESOURCE_TAGS
 
     draft = shell.get_draft()
     item = draft.inventory.find(arguments[0]) if draft is not None else None

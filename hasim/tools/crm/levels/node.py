@@ -10,9 +10,9 @@ from hasim.linux.programs.registry import lookup
 from hasim.tools.crm.arguments import get_node_id, is_known_node, manage_attribute, validate_names
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure.commit import store
+from hasim.tools.crm.language.formatter.clauses import FormatContext, format_nvpair
+from hasim.tools.crm.language.ids import make_id
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.formatter.clauses import FormatContext, format_nvpair
-from hasim.tools.crmsh.ids import make_id
 
 LEVEL = CommandLevel("node", "nodes: standby, online, maintenance, attributes")
 

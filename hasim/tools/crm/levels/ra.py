@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.pacemaker.agent_notices import describe_stub
-from hasim.pacemaker.agents import is_stub
+from hasim.cluster.agents import is_stub
+from hasim.cluster.support.agent_notices import describe_stub
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.language.agents import AgentMetadata, find_providers, get_agent, list_agent_names
 from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.agents import AgentMetadata, find_providers, get_agent, list_agent_names
 
 LEVEL = CommandLevel("ra", "resource agents: which there are, what they take")
 

@@ -15,8 +15,8 @@ from hasim.tools.crm.arguments import (
 )
 from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure.meta_attributes import set_meta
+from hasim.tools.crm.language.object_kinds import RESOURCE_TAGS, is_promotable
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS, is_promotable
 
 LEVEL = CommandLevel("resource", "resources: start, stop, move, clean up")
 

@@ -7,14 +7,14 @@ from collections.abc import Callable, Mapping
 from hasim.cib import Element
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.commit import store
+from hasim.tools.crm.language.create import append_operation, find_operation
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.duration import parse_milliseconds
+from hasim.tools.crm.language.ids import make_id
+from hasim.tools.crm.language.object_index import CibObject
+from hasim.tools.crm.language.schema import CibSchema
 from hasim.tools.crm.levels.resource import LEVEL
 from hasim.tools.crm.shell import CrmShell
-from hasim.tools.crmsh.create import append_operation, find_operation
-from hasim.tools.crmsh.draft_cib import DraftCib
-from hasim.tools.crmsh.duration import parse_milliseconds
-from hasim.tools.crmsh.ids import make_id
-from hasim.tools.crmsh.object_index import CibObject
-from hasim.tools.crmsh.schema import CibSchema
 
 _MARK = "trace_ra"
 _FOLDER = "trace_dir"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, Unsupported, parse_xml, write_xml
-from hasim.linux.tty import TERMINAL_HINT, EditRequest
+from hasim.linux.shell.tty import TERMINAL_HINT, EditRequest
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation

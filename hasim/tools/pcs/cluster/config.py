@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 
-from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.cluster.corosync.conf import ConfSection
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,

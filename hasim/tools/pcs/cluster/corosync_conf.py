@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 
-from hasim.pacemaker.corosync.conf import ConfError, ConfSection, parse
+from hasim.cluster.corosync.conf import ConfError, ConfSection, parse
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation

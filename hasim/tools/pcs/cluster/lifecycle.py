@@ -7,17 +7,17 @@ from collections.abc import Sequence
 from functools import partial
 
 from hasim.cib import Unsupported
-from hasim.pacemaker.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
-from hasim.pacemaker.daemons.controller import find_dc
-from hasim.pacemaker.world import MutableCluster
-from hasim.tools.live_access import require_node_context
+from hasim.cluster.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
+from hasim.cluster.daemons.controller import find_dc
+from hasim.cluster.world import Simulation
 from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, load_corosync_conf
-from hasim.tools.pcs.cluster.pcsd_client import LOCAL, PcsdError, get_stage, log_in, run_on_node, write_on_node
+from hasim.tools.pcs.cluster.pcsd_client import LOCAL, PcsdError, get_simulation, log_in, run_on_node, write_on_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.tools.pcs.releases import PcsRelease
 from hasim.tools.pcs.settings.status import print_cluster_summary
+from hasim.tools.runtime.live_access import require_node_context
 
 _OFF = "Cannot initialize CMAP service"
 _KEY = "/etc/corosync/authkey"
@@ -61,7 +61,7 @@ def require_stopped(run: Invocation, description: str, nodes: Sequence[str]) -> 
 
 def list_services(run: Invocation, node: str) -> list[str]:
     """Return the cluster's services on a node in the order in which they start. Raises PcsdError."""
-    files = get_stage(run).machines[log_in(run, node)].files
+    files = get_simulation(run).machines[log_in(run, node)].files
     has_device = files.exists(QDEVICE_PROGRAM) and files.exists(PATH) and re.search(r"model:\s*net", files.read(PATH))
     return ["corosync", QDEVICE, "pacemaker"] if has_device else ["corosync", "pacemaker"]
 
@@ -104,15 +104,15 @@ def wait_for_nodes(run: Invocation, nodes: list[str]) -> None:
     context, limit = require_node_context(run.context), run.options["--wait"]
     run.err("Waiting for node(s) to start...")
     for node in nodes:
-        has_joined = partial(_has_joined, context.stage, log_in(run, node))
+        has_joined = partial(_has_joined, context.sim, log_in(run, node))
         context.wait_until(has_joined, int(limit) if limit.isdecimal() else _START_SECONDS)
         if not has_joined():
             raise PcsError("Waiting timeout")
         run.err("Started" if node == LOCAL else f"{node}: Started")
 
 
-def _has_joined(stage: MutableCluster, node: str) -> bool:
-    return bool(find_dc(stage, node))
+def _has_joined(sim: Simulation, node: str) -> bool:
+    return bool(find_dc(sim, node))
 
 
 def start_nodes(run: Invocation, nodes: list[str]) -> None:

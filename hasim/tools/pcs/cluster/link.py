@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.cluster.corosync.conf import ConfSection
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.config import get_links, push, read_conf
 from hasim.tools.pcs.cluster.corosync_conf import (

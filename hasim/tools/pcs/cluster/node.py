@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from hasim.cib import Unsupported
-from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.cluster.corosync.conf import ConfSection
 from hasim.tools.pcs.cluster import corosync_conf
 from hasim.tools.pcs.cluster.config import push, read_conf
 from hasim.tools.pcs.cluster.lifecycle import (

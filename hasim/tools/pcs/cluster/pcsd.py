@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 
 from hasim.cib import Unsupported
 from hasim.linux.accounts import check_password
-from hasim.linux.firewall import describe_bypass
+from hasim.linux.network.firewall import describe_bypass
 from hasim.tools.pcs.cluster import pcsd_client
 from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes
 from hasim.tools.pcs.cluster.lifecycle import require_node
-from hasim.tools.pcs.cluster.pcsd_client import KnownHost, PcsdError, get_known_hosts, get_stage
+from hasim.tools.pcs.cluster.pcsd_client import KnownHost, PcsdError, get_known_hosts, get_simulation
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
@@ -88,7 +88,7 @@ def authenticate_hosts(run: Invocation, names: Sequence[str], addresses: Mapping
         If a host cannot be reached or rejects the credentials. The other hosts are still stored.
     """
     user, password = _read_credentials(run)
-    stage = get_stage(run)
+    sim = get_simulation(run)
     accepted: dict[str, KnownHost] = {}
     for name in dict.fromkeys(names):
         host = (addresses or {}).get(name, KnownHost(name))
@@ -98,15 +98,15 @@ def authenticate_hosts(run: Invocation, names: Sequence[str], addresses: Mapping
             run.error(f"Unable to communicate with {name}")
             continue
         # pcsd admits only members of the group haclient, which root is not.
-        if stage.world.has_implicit_pcsd or (user != "root" and check_password(stage.machines[target], user, password)):
-            accepted[name] = KnownHost(host.addr, host.port, pcsd_client.issue_token(stage, target))
+        if sim.world.has_implicit_pcsd or (user != "root" and check_password(sim.machines[target], user, password)):
+            accepted[name] = KnownHost(host.addr, host.port, pcsd_client.issue_token(sim, target))
             run.err(f"{name}: Authorized")
             if target != run.context.node:
-                run.context.err(describe_bypass(stage, target, f"{host.port}/tcp"))
+                run.context.err(describe_bypass(sim, target, f"{host.port}/tcp"))
         else:
             run.error(f"{name}: Username and/or password is incorrect")
     if accepted:
-        pcsd_client.write_known_hosts(stage, run.context.node, get_known_hosts(run) | accepted)
+        pcsd_client.write_known_hosts(sim, run.context.node, get_known_hosts(run) | accepted)
         pcsd_client.send_known_hosts(run, _list_known_nodes(run), get_known_hosts(run))
     run.exit_if_failed()
 
@@ -140,7 +140,7 @@ def deauth(run: Invocation, words: list[str]) -> None:
     removed = dict.fromkeys(words or known)
     pcsd_client.send_known_hosts(run, _list_known_nodes(run), removed)
     kept = {name: host for name, host in known.items() if name not in removed}
-    pcsd_client.write_known_hosts(get_stage(run), run.context.node, kept)
+    pcsd_client.write_known_hosts(get_simulation(run), run.context.node, kept)
 
 
 @command("pcsd deauth", "[<token>...]")
@@ -148,15 +148,15 @@ def revoke_tokens(run: Invocation, words: list[str]) -> None:
     """Make the local pcsd reject these tokens, or all tokens that it has issued."""
     require_node(run)
     _require_daemon(run, "pcsd deauth")
-    stage, node = get_stage(run), run.context.node
-    tokens = pcsd_client.read_tokens(stage.machines[node])
+    sim, node = get_simulation(run), run.context.node
+    tokens = pcsd_client.read_tokens(sim.machines[node])
     if missing := set(words) - set(tokens):
         raise PcsError(f"Following tokens were not found: {format_quoted_list(missing)}")
-    pcsd_client.write_tokens(stage, node, [token for token in tokens if words and token not in words])
+    pcsd_client.write_tokens(sim, node, [token for token in tokens if words and token not in words])
 
 
 def _require_daemon(run: Invocation, description: str) -> None:
-    if get_stage(run).world.has_implicit_pcsd:
+    if get_simulation(run).world.has_implicit_pcsd:
         raise Unsupported(f"pcs {description} in a prebuilt scenario, where all hosts are authenticated (use 'bare')")
 
 

@@ -12,14 +12,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from hashlib import sha256
 
+from hasim.cluster.world import Simulation
 from hasim.linux.machine import Machine
+from hasim.linux.network.reachability import ConnectFailure, connect, connect_ssh, resolve
 from hasim.linux.process import find_pids
-from hasim.linux.reachability import ConnectFailure, connect, connect_ssh, resolve
 from hasim.linux.shell.state import CommandStreams, InputStream
-from hasim.pacemaker.world import MutableCluster
-from hasim.tools.live_access import require_node_context
 from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.runtime.live_access import require_node_context
 
 PORT = 2224
 KNOWN_HOSTS = "/var/lib/pcsd/known-hosts"
@@ -46,9 +46,9 @@ class KnownHost:
     token: str = ""
 
 
-def get_stage(run: Invocation) -> MutableCluster:
+def get_simulation(run: Invocation) -> Simulation:
     """Return the simulation that pcs runs in."""
-    return require_node_context(run.context).stage
+    return require_node_context(run.context).sim
 
 
 def read_known_hosts(machine: Machine) -> dict[str, KnownHost]:
@@ -63,18 +63,18 @@ def read_known_hosts(machine: Machine) -> dict[str, KnownHost]:
         return {}
 
 
-def write_known_hosts(stage: MutableCluster, node: str, hosts: Mapping[str, KnownHost]) -> None:
+def write_known_hosts(sim: Simulation, node: str, hosts: Mapping[str, KnownHost]) -> None:
     """Replace the known-hosts file of a machine."""
     entries = {}
     for name, host in sorted(hosts.items()):
         destination = asdict(host)
         entries[name] = {"dest_list": [destination], "token": destination.pop("token")}
-    _write_json(stage, node, KNOWN_HOSTS, {"format_version": 1, "known_hosts": entries})
+    _write_json(sim, node, KNOWN_HOSTS, {"format_version": 1, "known_hosts": entries})
 
 
 def get_known_hosts(run: Invocation) -> dict[str, KnownHost]:
     """Return the hosts that the local machine has authenticated against."""
-    return read_known_hosts(get_stage(run).machines[run.context.node])
+    return read_known_hosts(get_simulation(run).machines[run.context.node])
 
 
 def read_tokens(machine: Machine) -> list[str]:
@@ -85,36 +85,36 @@ def read_tokens(machine: Machine) -> list[str]:
         return []
 
 
-def write_tokens(stage: MutableCluster, node: str, tokens: Iterable[str]) -> None:
+def write_tokens(sim: Simulation, node: str, tokens: Iterable[str]) -> None:
     """Replace the tokens that a machine's pcsd accepts."""
-    _write_json(stage, node, TOKENS, [{"username": "hacluster", "token": token} for token in tokens])
+    _write_json(sim, node, TOKENS, [{"username": "hacluster", "token": token} for token in tokens])
 
 
-def issue_token(stage: MutableCluster, node: str) -> str:
+def issue_token(sim: Simulation, node: str) -> str:
     """Return a new token that a machine's pcsd accepts from now on."""
-    tokens = read_tokens(stage.machines[node])
-    token = sha256(f"{node} {stage.time} {len(tokens)}".encode()).hexdigest()[:32]
-    write_tokens(stage, node, [*tokens, token])
+    tokens = read_tokens(sim.machines[node])
+    token = sha256(f"{node} {sim.time} {len(tokens)}".encode()).hexdigest()[:32]
+    write_tokens(sim, node, [*tokens, token])
     return token
 
 
-def _write_json(stage: MutableCluster, node: str, path: str, data: object) -> None:
+def _write_json(sim: Simulation, node: str, path: str, data: object) -> None:
     text = json.dumps(data, indent=2) + "\n"
-    stage.machines[node] = stage.machines[node].with_file(path, text, now=stage.now, mode=0o600)
+    sim.machines[node] = sim.machines[node].with_file(path, text, now=sim.now, mode=0o600)
 
 
 def connect_pcsd(run: Invocation, name: str, host: KnownHost) -> str:
     """Return the machine whose pcsd answers at a host's address, without logging in. Raises PcsdError."""
-    stage, node = get_stage(run), run.context.node
-    is_implicit = stage.world.has_implicit_pcsd
+    sim, node = get_simulation(run), run.context.node
+    is_implicit = sim.world.has_implicit_pcsd
     if is_implicit and host.addr == node:
         return node
-    address = resolve(stage, node, host.addr)
+    address = resolve(sim, node, host.addr)
     reason = f"Could not resolve host: {host.addr}"
     if address is not None:
-        target = connect_ssh(stage, node, address) if is_implicit else connect(stage, node, address, host.port)
+        target = connect_ssh(sim, node, address) if is_implicit else connect(sim, node, address, host.port)
         if not isinstance(target, ConnectFailure):
-            if is_implicit or (host.port == PORT and find_pids(stage, target, "pcsd")):
+            if is_implicit or (host.port == PORT and find_pids(sim, target, "pcsd")):
                 return target
             target = ConnectFailure.REFUSED
         if target is ConnectFailure.NO_ROUTE:
@@ -127,9 +127,9 @@ def log_in(run: Invocation, name: str) -> str:
     """Return the machine behind a host name once its pcsd has accepted the stored token. Raises PcsdError."""
     if name == LOCAL:
         return run.context.node
-    stage, host = get_stage(run), get_known_hosts(run).get(name, KnownHost(name))
+    sim, host = get_simulation(run), get_known_hosts(run).get(name, KnownHost(name))
     target = connect_pcsd(run, name, host)
-    if not stage.world.has_implicit_pcsd and host.token not in read_tokens(stage.machines[target]):
+    if not sim.world.has_implicit_pcsd and host.token not in read_tokens(sim.machines[target]):
         message = f"Unable to authenticate to {name} - (HTTP error: 401), try running '{_format_auth(run, [name])}'"
         raise PcsdError(message, "Unable to authenticate")
     return target
@@ -142,7 +142,7 @@ def _format_auth(run: Invocation, names: Iterable[str]) -> str:
 
 def require_known_hosts(run: Invocation, names: Sequence[str]) -> None:
     """Abort unless `pcs host auth` has succeeded for all these hosts."""
-    if get_stage(run).world.has_implicit_pcsd:
+    if get_simulation(run).world.has_implicit_pcsd:
         return
     unknown = set(names) - set(get_known_hosts(run))
     if unknown:
@@ -200,13 +200,13 @@ def run_on_node(run: Invocation, name: str, *words: str) -> tuple[int, str]:
 
 def write_on_node(run: Invocation, name: str, path: str, text: str, mode: int = 0o644) -> None:
     """Write a file through a host's pcsd. Raises PcsdError."""
-    stage, target = get_stage(run), log_in(run, name)
-    stage.machines[target] = stage.machines[target].with_file(path, text, now=stage.now, mode=mode)
+    sim, target = get_simulation(run), log_in(run, name)
+    sim.machines[target] = sim.machines[target].with_file(path, text, now=sim.now, mode=mode)
 
 
 def send_known_hosts(run: Invocation, names: Iterable[str], hosts: Mapping[str, KnownHost | None]) -> None:
     """Add known hosts, or remove those that are None, on each of these hosts that can be reached."""
-    stage = get_stage(run)
+    sim = get_simulation(run)
     targets = []
     for name in names if hosts else ():
         try:
@@ -214,5 +214,5 @@ def send_known_hosts(run: Invocation, names: Iterable[str], hosts: Mapping[str, 
         except PcsdError:
             continue
     for target in targets:
-        merged = {**read_known_hosts(stage.machines[target]), **hosts}
-        write_known_hosts(stage, target, {name: host for name, host in merged.items() if host is not None})
+        merged = {**read_known_hosts(sim.machines[target]), **hosts}
+        write_known_hosts(sim, target, {name: host for name, host in merged.items() if host is not None})

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
+from hasim.cluster.corosync.qdevice import QNETD, QNETD_DATABASE
 from hasim.linux.machine import Machine
-from hasim.pacemaker.corosync.qdevice import QNETD, QNETD_DATABASE
 from hasim.tools.pcs.cluster.lifecycle import require_node
-from hasim.tools.pcs.cluster.pcsd_client import get_stage
+from hasim.tools.pcs.cluster.pcsd_client import get_simulation
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -82,7 +82,7 @@ def destroy(run: Invocation, words: list[str]) -> None:
 def start(run: Invocation, words: list[str]) -> None:
     """Start the quorum device on this host."""
     _check_model(run, words)
-    if not is_initialized(get_stage(run).machines[run.context.node]):
+    if not is_initialized(get_simulation(run).machines[run.context.node]):
         raise PcsError("Quorum device 'net' has not been initialized yet")
     _control_service(run, "start")
 

@@ -6,16 +6,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from hasim.cib import Unsupported
-from hasim.linux.reachability import resolve
-from hasim.pacemaker.corosync.conf import ConfSection
-from hasim.pacemaker.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
+from hasim.cluster.corosync.conf import ConfSection
+from hasim.cluster.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
+from hasim.linux.network.reachability import resolve
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster import corosync_conf
 from hasim.tools.pcs.cluster.config import push, read_conf
 from hasim.tools.pcs.cluster.corosync_conf import map_sections, remove_sections, set_options, set_section_options
 from hasim.tools.pcs.cluster.corosync_validation import check_options
 from hasim.tools.pcs.cluster.lifecycle import require_node
-from hasim.tools.pcs.cluster.pcsd_client import get_stage, log_in, run_on_node, select_reachable
+from hasim.tools.pcs.cluster.pcsd_client import get_simulation, log_in, run_on_node, select_reachable
 from hasim.tools.pcs.cluster.qdevice import SERVICE_WORDS, is_initialized
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.error_messages import format_invalid_value, format_missing_options
@@ -175,10 +175,10 @@ def _list_targets(run: Invocation, tree: ConfSection) -> list[str]:
 
 def _check_hosts(run: Invocation, nodes: Sequence[str], qnetd_host: str) -> None:
     """Abort where the exchange of certificates would fail. An external qnetd host needs no preparation."""
-    stage = get_stage(run)
-    if (resolve(stage, run.context.node, qnetd_host) or qnetd_host) in stage.network.hosts:
+    sim = get_simulation(run)
+    if (resolve(sim, run.context.node, qnetd_host) or qnetd_host) in sim.network.hosts:
         return
-    if not is_initialized(stage.machines[log_in(run, qnetd_host)]):
+    if not is_initialized(sim.machines[log_in(run, qnetd_host)]):
         run.error(f"{qnetd_host}: Unable to read certificate: quorum device 'net' has not been initialized yet")
         run.raise_if_failed()
     for node in nodes:

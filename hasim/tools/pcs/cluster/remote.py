@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Element
-from hasim.pacemaker.primitive_lookup import list_primitives
-from hasim.pacemaker.scheduler.remote import is_connection
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.core.scheduler.remote import is_connection
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.cib_edits import get_value, set_values
 from hasim.tools.pcs.cluster.corosync_conf import list_corosync_nodes

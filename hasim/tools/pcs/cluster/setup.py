@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Unsupported
+from hasim.cluster.corosync.conf import AUTHKEY
+from hasim.linux.network.reachability import is_address, resolve
 from hasim.linux.packages.config_files import DEBIAN_COROSYNC_CONF, HOSTNAME
-from hasim.linux.reachability import is_address, resolve
-from hasim.pacemaker.corosync.conf import AUTHKEY
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.config import OPTION_PREFIXES
 from hasim.tools.pcs.cluster.corosync_conf import PATH
@@ -16,7 +16,7 @@ from hasim.tools.pcs.cluster.corosync_validation import check_options
 from hasim.tools.pcs.cluster.lifecycle import destroy_on, start_nodes, wait_for_nodes
 from hasim.tools.pcs.cluster.pcsd_client import (
     get_known_hosts,
-    get_stage,
+    get_simulation,
     require_known_hosts,
     run_on_node,
     select_reachable,
@@ -203,14 +203,14 @@ def check_hosts(run: Invocation, names: list[str]) -> None:
 
 def report_site_differences(run: Invocation, nodes: Iterable[tuple[str, Sequence[str]]]) -> None:
     """Print a notice for each node name and link address that the session's machines do not have."""
-    stage = get_stage(run)
-    owners = {address: name for name, machine in stage.machines.items() for address in machine.addresses}
+    sim = get_simulation(run)
+    owners = {address: name for name, machine in sim.machines.items() for address in machine.addresses}
     for name, links in nodes:
-        own = owners.get(resolve(stage, run.context.node, name) or "", name)
+        own = owners.get(resolve(sim, run.context.node, name) or "", name)
         if own != name and not is_address(name):
             run.err(f"hasim: the cluster will call this node {own}; to call it {name}, use Session(nodes=[...])")
         for link in links:
-            if (address := resolve(stage, run.context.node, link)) and address not in owners:
+            if (address := resolve(sim, run.context.node, link)) and address not in owners:
                 run.err(f"hasim: no node has the address {address}; see the addresses and links arguments of Session")
 
 

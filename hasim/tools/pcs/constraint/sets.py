@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.constraint.config_text import format_set_constraint

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.tools.crmsh.agents import AgentAction, AgentMetadata, get_agent, list_agent_names
+from hasim.tools.crm.language.agents import AgentAction, AgentMetadata, get_agent, list_agent_names
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.error_messages import format_invalid_options, format_missing_options
 from hasim.tools.pcs.errors import PcsUsageError

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from hasim.pacemaker.agent_notices import describe_stub
-from hasim.pacemaker.agents import is_stub
-from hasim.pacemaker.daemons.cibstore import create_empty_cib
-from hasim.tools.crmsh.agents import AgentParameter, list_agent_names
+from hasim.cluster.agents import is_stub
+from hasim.cluster.daemons.cibstore import create_empty_cib
+from hasim.cluster.support.agent_notices import describe_stub
+from hasim.tools.crm.language.agents import AgentParameter, list_agent_names
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.cib_file import CibFile
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.common.cib_file import CibFile
 from hasim.tools.pcs.cib_edits import set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.cib_file import CibFile
-from hasim.tools.crm_resource.program import find_active_nodes
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.common.cib_file import CibFile
+from hasim.tools.pacemaker.crm_resource.program import find_active_nodes
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsUsageError

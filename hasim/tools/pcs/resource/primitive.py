@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
-from hasim.tools.crmsh.agents import AgentAction
+from hasim.tools.crm.language.agents import AgentAction
 from hasim.tools.pcs.cib_edits import make_nvset
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_child_id

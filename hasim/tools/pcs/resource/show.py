@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import find_container, format_resource

@@ -10,7 +10,7 @@ from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.value_parsing import is_true
-from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.cib_edits import get_value, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command

@@ -39,6 +39,6 @@ def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
 
 def find_running_nodes(run: Invocation, resource: str) -> list[str]:
     """Return the names of the nodes where a resource runs, sorted."""
-    from hasim.tools.crm_resource.program import find_active_nodes
+    from hasim.tools.pacemaker.crm_resource.program import find_active_nodes
 
     return sorted(find_active_nodes(run.cib, resource, int(run.context.now), run.dialect))

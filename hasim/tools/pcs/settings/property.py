@@ -7,7 +7,7 @@ from collections import Counter
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
-from hasim.tools.crmsh.properties import PROPERTIES
+from hasim.tools.crm.language.properties import PROPERTIES
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.command_registry import command, register_deprecated, register_unsupported

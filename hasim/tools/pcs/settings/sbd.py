@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib.duration import parse_duration
+from hasim.cluster.sbd.disk import MESSAGES
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, read_sysconfig
 from hasim.linux.storage.device_paths import explain_missing_disk
-from hasim.pacemaker.sbd.disk import MESSAGES
-from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, read_sysconfig
-from hasim.tools.live_access import require_node_context
 from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.cluster.config import push
 from hasim.tools.pcs.cluster.corosync_conf import (
@@ -25,6 +24,7 @@ from hasim.tools.pcs.error_messages import format_invalid_value
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.ids import collect_used_ids
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.runtime.live_access import require_node_context
 
 WATCHDOG = "/dev/watchdog"
 OPTIONS = ("SBD_DELAY_START", "SBD_STARTMODE", "SBD_TIMEOUT_ACTION", "SBD_WATCHDOG_TIMEOUT")
@@ -167,7 +167,7 @@ def _format_missing(run: Invocation, node: str, watchdog: str, devices: Sequence
         yield f"Watchdog '{watchdog}' does not exist on node '{node}'"
     for path in devices:
         if run_on_node(run, node, "test", "-e", path)[0]:
-            machine = require_node_context(run.context).stage.machines.get(node)
+            machine = require_node_context(run.context).sim.machines.get(node)
             yield f"{node}: device '{path}' not found{explain_missing_disk(machine, path) if machine else ''}"
 
 
@@ -256,7 +256,7 @@ def _show_device(run: Invocation, path: str) -> None:
 
 def _read_settings(run: Invocation, node: str) -> dict[str, str]:
     """Return the variables in /etc/sysconfig/sbd of a node."""
-    return read_sysconfig(require_node_context(run.context).stage.machines[node].files)
+    return read_sysconfig(require_node_context(run.context).sim.machines[node].files)
 
 
 @command("stonith sbd config", "", options="--request-timeout")

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.value_parsing import parse_boolean
-from hasim.pacemaker.scheduler.model import Node
+from hasim.core.scheduler.model import Node
+from hasim.tools.common.working_set import unpack_working_set
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.cluster.corosync_conf import get_cluster_name, list_corosync_nodes
-from hasim.tools.pcs.cluster.pcsd_client import format_pcsd_status, get_stage
+from hasim.tools.pcs.cluster.pcsd_client import format_pcsd_status, get_simulation
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.releases import PcsRelease
-from hasim.tools.working_set import unpack_working_set
 
 _MOVE_WARNING = (
     "Run 'pcs constraint location' or 'pcs resource clear <resource id>' to view or remove the constraints, "
@@ -101,7 +101,7 @@ def _format_services(run: Invocation) -> list[str]:
     """Return the state of this node's services."""
     lines = []
     for name in _SERVICES:
-        if name == "pcsd" and get_stage(run).world.has_implicit_pcsd:
+        if name == "pcsd" and get_simulation(run).world.has_implicit_pcsd:
             lines.append("  pcsd: active/enabled")
             continue
         active = run.run_program("systemctl", "is-active", name)[0] == 0

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.tools.crmsh.agents import list_agent_names
+from hasim.tools.crm.language.agents import list_agent_names
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines

@@ -1,0 +1,241 @@
+"""The apache agent. It finds the pid file in Apache's configuration leniently, ignoring all other errors in it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from fnmatch import fnmatchcase
+
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.status_page import fetch_page, has_match
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.machine import Machine
+from hasim.linux.process import HUP, KILL, TERM, WINCH, kill
+from hasim.linux.services import httpd
+
+_DIRECTIVE = re.compile(
+    r"^[ \t]*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE
+)
+DEFAULT_FILE = "run/httpd.pid"
+_DEPTH = 4
+_ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"
+"""Directories that change frequently and rarely hold configuration files."""
+
+
+_cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
+"""Cache by machine and configuration file: the file system that was read, its irrelevant paths, and the result."""
+
+
+def find_pid_file(machine: Machine, config: str) -> str:
+    """Return the absolute path of the pid file, the last directive with that name deciding.
+
+    It is asked for with every check, so nothing is read again while only logs and pid files have changed.
+    """
+    key = machine.name, config
+    files, aside, path = _cache.get(key, (None, (), ""))
+    if files is None or not files.has_same_entries(machine.files, *aside):
+        directives, read = {"serverroot": machine.os.apache.root, "pidfile": DEFAULT_FILE}, list[str]()
+        _read(machine, config, directives, read, _DEPTH)
+        path = _make_absolute(directives["pidfile"], directives["serverroot"])
+        aside = () if any(f"{_resolve(machine, source)}/".startswith(_ASIDE) for source in read) else _ASIDE
+    _cache[key] = machine.files, aside, path
+    return path
+
+
+def _resolve(machine: Machine, path: str) -> str:
+    """Resolve symbolic links; a dangling path is returned unchanged."""
+    try:
+        return machine.files.resolve(path)
+    except OSError:
+        return path
+
+
+def _make_absolute(path: str, root: str) -> str:
+    return path if path.startswith("/") else f"{root.rstrip('/')}/{path}"
+
+
+def _read(machine: Machine, path: str, directives: dict[str, str], read: list[str], depth: int) -> None:
+    """Read a file and those that it includes; `read` gets the paths of all files and folders that were looked at."""
+    read.append(path)
+    file = machine.find_file(path)
+    if file is None or depth == 0:
+        return
+    for match in _DIRECTIVE.finditer(str(file.content)):
+        name, value = match[1].lower(), match[2]
+        if name in directives:
+            directives[name] = value
+        else:
+            pattern = _make_absolute(value, directives["serverroot"])
+            read.append(pattern.rpartition("/")[0])
+            for included in _expand_glob(machine, pattern):
+                _read(machine, included, directives, read, depth - 1)
+
+
+def _expand_glob(machine: Machine, pattern: str) -> list[str]:
+    folder, _, name = pattern.rpartition("/")
+    if not machine.files.is_dir(folder):
+        return []
+    return [f"{folder}/{entry}" for entry in machine.files.listdir(folder) if fnmatchcase(entry, name)]
+
+
+HTML_END = "</ *html *>"
+_PAGE_PARAMETERS = ("statusurl", "testregex", "testregex10", "testurl", "testconffile")
+
+MONITOR, FIRST_CHECK, NEXT_CHECK = 80, 150, 1000
+"""Durations in ms: a status request; from the start of httpd to the first check; between checks."""
+GRACEFUL, FORCED, NOTHING_LEFT, LAST_LOOK = 2100, 1000, 80, 1150
+"""Ms until a graceful stop is checked, then between checks; ms of a stop with nothing to do, or after orphans."""
+PATIENCE = 10_000
+"""Ms that the server has to end after TERM; the graceful stop before that has half of the operation's timeout."""
+SILENT = -1
+INVALID = "environment is invalid, resource considered stopped"
+"""The exit reason if the program or the configuration file is missing."""
+
+
+@register_agent("ocf:heartbeat:apache")
+class Apache(ResourceAgent):
+    """ocf:heartbeat:apache: the web server, monitored through its PID file and its status page."""
+
+    fits_any_server = False
+    parameters = (
+        "configfile", "httpd", "port", "statusurl", "testregex", "client", "testurl", "testregex10", "testconffile",
+        "testname", "options", "envfiles", "use_ipv6",
+    )  # fmt: skip
+
+    def _config(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        return parameters.get("configfile", machine.os.apache.config)
+
+    def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
+        """Return the process ID from the pid file if that process is alive, else 0."""
+        path = self._config(machine, parameters)
+        if machine.find_file(path) is None:
+            return 0
+        file = machine.find_file(find_pid_file(machine, path))
+        text = str(file.content).strip() if file else ""
+        return int(text) if text.isdecimal() and machine.find_process(int(text)) is not None else 0
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Whether the pid file's process is alive; if the configuration is gone, whether an httpd that used it is."""
+        path = self._config(machine, parameters)
+        if machine.find_file(path) is None:
+            return any(path in process.command for process in machine.processes.find_by_name(machine.os.apache.process))
+        return self.pid(machine, parameters) != 0
+
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether any server process is alive: workers keep answering after their parent is killed.
+
+        A server whose workers are all frozen does not answer.
+        """
+        path = self._config(machine, parameters)
+        processes = machine.processes.find_by_name(machine.os.apache.process)
+        workers = [process for process in processes if httpd.is_worker(machine, process)]
+        if workers and all(process.stopped for process in workers):
+            return False
+        return any(path in process.command for process in processes) or self.is_running(machine, parameters)
+
+    def _validate(self, call: AgentCall) -> str:
+        """Return why the agent cannot run (no program or no configuration file); "" if it can."""
+        binary = call.parameters.get("httpd", call.machine.os.apache.program)
+        if call.machine.find_file(binary) is None:
+            return "apache httpd program not found"
+        path = self._config(call.machine, call.parameters)
+        return "" if call.machine.find_file(path) is not None else f"Configuration file {path} not found!"
+
+    def _check_status(self, call: AgentCall) -> int:
+        """Check the server: OK, NOT_RUNNING, ERROR for a wrong status page, SILENT if the page does not answer."""
+        process = call.machine.find_process(self.pid(call.machine, call.parameters))
+        if process is None:
+            return NOT_RUNNING
+        address, port = [("", 80), *getattr(process.data.get("server"), "listen", ())][-1]
+        response = fetch_page(call, call.parameters.get("statusurl") or f"{address}:{port}/server-status")
+        if response is not None and response.status == 0:
+            return SILENT
+        if not any(map(call.parameters.get, _PAGE_PARAMETERS)):  # The real agent then accepts any answer.
+            return ERROR if response is None else OK
+        return OK if has_match(response, call.parameters.get("testregex") or HTML_END) else ERROR
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the process is alive and that its status page answers."""
+        missing = self._validate(call)
+        if missing:
+            return ActionResult(NOT_RUNNING, missing, MONITOR) if call.probe else ActionResult(ERROR, INVALID, MONITOR)
+        state = self._check_status(call)
+        if state == SILENT:
+            return ActionPending("silent", NEXT_CHECK)
+        if state == NOT_RUNNING and self._should_retry(call):
+            return ActionPending(f"retry{call.phase.removeprefix('retry')}x", NEXT_CHECK)
+        reason = "Failed to access httpd status page." if state == ERROR and not call.probe else ""
+        return ActionResult(state, reason, MONITOR)
+
+    def _should_retry(self, call: AgentCall) -> bool:
+        """Whether a recurring monitor without a pid file should try again: five times, but not in dialect 1.1."""
+        if call.probe or call.machine.dialect.has_early_agents or len(call.phase) >= len("retry") + 5:
+            return False
+        return call.machine.find_file(find_pid_file(call.machine, self._config(call.machine, call.parameters))) is None
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start httpd and wait until its status page answers; only the operation's timeout ends the wait."""
+        missing = self._validate(call)
+        if missing:
+            return ActionResult(NOT_INSTALLED, INVALID)
+        if not call.phase and self.pid(call.machine, call.parameters):
+            return ActionResult(OK, after=MONITOR)  # the agent does not check the status page if httpd runs already
+        state = self._check_status(call)
+        if state == OK:
+            return ActionResult(OK, after=MONITOR)
+        if not call.phase:
+            httpd.start(call.sim, call.node, self._arguments(call))
+            return ActionPending("check", FIRST_CHECK)
+        if state in (NOT_RUNNING, SILENT):
+            return ActionPending("check", NEXT_CHECK)
+        kill(call.sim, call.node, self.pid(call.machine, call.parameters), KILL)
+        return ActionResult(ERROR, "Failed to access httpd status page.", FORCED)
+
+    def _arguments(self, call: AgentCall) -> list[str]:
+        path = self._config(call.machine, call.parameters)
+        options = call.parameters.get("options", "").split()
+        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {find_pid_file(call.machine, path)}"]
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop gracefully, then with TERM; then end the children that a killed parent has left behind."""
+        if self._validate(call):
+            return ActionResult(OK)
+        pid = self.pid(call.machine, call.parameters)
+        if pid and not call.phase:
+            kill(call.sim, call.node, pid, WINCH)
+            return ActionPending("graceful", GRACEFUL)
+        if pid and call.phase == "graceful" and call.elapsed < call.request.timeout // 2:
+            return ActionPending("graceful", FORCED)
+        if pid and call.phase == "graceful":
+            kill(call.sim, call.node, pid, TERM)
+            return ActionPending("forced", FORCED)
+        if pid:
+            patience = call.request.timeout // 2 + PATIENCE
+            return ActionResult(ERROR) if call.elapsed >= patience else ActionPending("forced", FORCED)
+        return self._kill_orphans(call)
+
+    def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
+        """Send TERM, HUP and KILL, a second apart, until no server of this configuration is left."""
+        orphans = self._find_orphans(call)
+        if not orphans:
+            return ActionResult(OK, after=LAST_LOOK if call.phase in _SIGNALS else NOTHING_LEFT)
+        phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
+        for orphan in orphans:
+            if orphan in call.machine.processes.by_pid:  # killing a parent may have ended it already
+                kill(call.sim, call.node, orphan, signal)
+        return ActionPending(phase, FORCED)
+
+    def _find_orphans(self, call: AgentCall) -> list[int]:
+        """Return the process IDs of httpd processes with this configuration file that run without their parent."""
+        path = self._config(call.machine, call.parameters)
+        named = call.machine.processes.find_by_name(call.machine.os.apache.process)
+        return [process.pid for process in named if path in process.command]
+
+
+_SIGNALS: Mapping[str, tuple[str, int]] = {
+    "terminated": ("hung up", HUP),
+    "hung up": ("killed", KILL),
+    "killed": ("killed", KILL),
+}
+"""For each phase of ending orphans, the next phase and the signal that it sends."""

@@ -1,0 +1,266 @@
+"""The base class of resource agents, the results of their actions, and the registry of agents."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from hasim.cluster.agents.ocf import UNIMPLEMENTED
+from hasim.cluster.fencing.catalog import AGENT_CLASSES
+from hasim.linux.packages.agent_files import format_model_call, read_agent_script
+from hasim.linux.packages.executables import AGENTS
+
+if TYPE_CHECKING:
+    from hasim.cluster.daemons.daemon_state import OperationRequest
+    from hasim.cluster.world import Simulation
+    from hasim.linux.machine import Machine
+
+ACTIONS = ("start", "stop", "monitor", "promote", "demote", "notify", "reload", "migrate_to", "migrate_from")
+DEFAULT_TIMEOUT = 20
+
+
+@dataclass(frozen=True, slots=True)
+class ActionResult:
+    """The result of a finished action.
+
+    Attributes
+    ----------
+    rc : int
+        The OCF exit status.
+    reason : str
+        The exit reason.
+    after : int
+        The delay before the result is available, in milliseconds.
+    status : int
+        The execution status that the executor reports.
+    stdout, stderr : str
+        The output of a script agent.
+    is_volatile : bool
+        Whether the next monitor can return a different result even if its machine does not change.
+    """
+
+    rc: int
+    reason: str = ""
+    after: int = 50
+    status: int = 0
+    stdout: str = ""
+    stderr: str = ""
+    is_volatile: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ActionPending:
+    """The return value of an action that has not finished.
+
+    Attributes
+    ----------
+    phase : str
+        Passed to the next call as `AgentCall.phase`.
+    after : int
+        The delay before the next call, in milliseconds.
+    progress : object
+        An immutable value that is passed to the next call as `AgentCall.progress`.
+    note : str
+        The exit reason to report if the action times out.
+    """
+
+    phase: str
+    after: int
+    progress: Any = None
+    note: str = ""
+
+
+ActionOutcome = ActionResult | ActionPending
+
+
+@dataclass(frozen=True, slots=True)
+class AgentCall:
+    """One invocation of a resource agent.
+
+    Attributes
+    ----------
+    sim : Simulation
+        The simulated cluster.
+    node : str
+        The node on which the agent runs.
+    request : OperationRequest
+        The requested operation and its parameters.
+    phase : str
+        The phase from the previous `ActionPending`, or an empty string on the first call.
+    begun : int
+        The simulated time at which the action began, in milliseconds.
+    by_hand : bool
+        Whether a user, rather than the cluster, ran the agent.
+    progress : object
+        The value from the previous `ActionPending`.
+    """
+
+    sim: Simulation
+    node: str
+    request: OperationRequest
+    phase: str = ""
+    begun: int = 0
+    by_hand: bool = False
+    progress: Any = None
+
+    def resume(self, pending: ActionPending) -> AgentCall:
+        """Return the call that continues an unfinished action."""
+        return replace(self, phase=pending.phase, progress=pending.progress)
+
+    @property
+    def machine(self) -> Machine:
+        """The machine that the agent runs on, in its current state."""
+        return self.sim.machines[self.node]
+
+    def set_machine(self, machine: Machine) -> None:
+        """Replace the state of the machine that the agent runs on."""
+        self.sim.machines[self.node] = machine
+
+    @property
+    def parameters(self) -> Mapping[str, str]:
+        """The resource's parameters."""
+        return self.request.parameters
+
+    @property
+    def probe(self) -> bool:
+        """Whether the call is a probe, which is a one-time monitor that the cluster requested."""
+        return self.request.operation == "monitor" and self.request.interval == 0 and not self.by_hand
+
+    @property
+    def elapsed(self) -> int:
+        """Milliseconds since the action began."""
+        return self.sim.time - self.begun
+
+
+class ResourceAgent:
+    """The base class of resource agents. Implement each action as a method that takes an `AgentCall`.
+
+    Attributes
+    ----------
+    parameters : tuple of str
+        The names of the agent's parameters.
+    required : tuple of str
+        The names of the required parameters.
+    reloadable : frozenset of str or None
+        The parameters that can change without a restart, or None if the agent has no reload action.
+    timeouts : mapping of str to int
+        The recommended timeout of each action, in seconds. Other actions use ``DEFAULT_TIMEOUT``.
+    advised_actions : tuple
+        The recommended operations and their attributes, if they cannot be derived from `timeouts`.
+    has_metadata : bool
+        False if the metadata is available only where the agent's package is installed.
+    wide : bool
+        Whether the result of a monitor depends on other machines.
+    in_executor : bool
+        Whether the resource exists only within the executor.
+    fits_any_server : bool
+        Whether any server meets the agent's requirements. If not, imported clusters use a stub instead.
+    """
+
+    wide: ClassVar[bool] = False
+    in_executor: ClassVar[bool] = False
+    reloadable: ClassVar[frozenset[str] | None] = None
+    fits_any_server: ClassVar[bool] = True
+    has_metadata: ClassVar[bool] = True
+    parameters: tuple[str, ...] = ()
+    required: tuple[str, ...] = ()
+    timeouts: ClassVar[Mapping[str, int]] = {}
+    advised_actions: ClassVar[tuple[tuple[str, Mapping[str, str]], ...]] = ()
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the resource is actually running on the machine, regardless of the CIB."""
+        raise LookupError(f"{type(self).__name__} cannot determine whether it is running")
+
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether clients are served. Override this if worker processes can outlive the resource."""
+        return self.is_running(machine, parameters)
+
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the resource is actually promoted on the machine."""
+        return False
+
+    def actions(self) -> dict[str, int]:
+        """Return the actions that the agent implements, each with its recommended timeout in seconds."""
+        return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
+
+    def execute(self, call: AgentCall) -> ActionOutcome:
+        """Run the requested action. The exit status is ``UNIMPLEMENTED`` if the agent lacks that action."""
+        method: Callable[[AgentCall], ActionOutcome] | None = getattr(
+            self, call.request.operation.replace("-", "_"), None
+        )
+        return method(call) if method is not None else ActionResult(UNIMPLEMENTED)
+
+
+_agents: dict[str, ResourceAgent] = {}
+FENCE_STUB = "stonith:stand-in"
+SCRIPT = "script"
+_PACKAGED = frozenset(
+    [f"ocf:{provider}:{name}" for provider, names in AGENTS.items() for name in names]
+    + [f"stonith:{name}" for name in AGENT_CLASSES]
+)
+
+
+def register_agent(*names: str) -> Callable[[type[ResourceAgent]], type[ResourceAgent]]:
+    """Register a class under names such as ``ocf:heartbeat:apache``; ``systemd:*`` covers a whole resource class."""
+
+    def register(kind: type[ResourceAgent]) -> type[ResourceAgent]:
+        for name in names:
+            _agents[name] = kind()
+        return kind
+
+    return register
+
+
+def format_agent_name(agent_class: str, provider: str, type_: str) -> str:
+    """Return the full name of an agent, such as ``ocf:heartbeat:apache`` or ``systemd:httpd``."""
+    return f"{agent_class}:{provider}:{type_}" if provider else f"{agent_class}:{type_}"
+
+
+def list_agents() -> Mapping[str, ResourceAgent]:
+    """Return the loaded agents by name. A name such as ``systemd:*`` stands for a whole resource class."""
+    return dict(_agents)
+
+
+def is_stub(name: str, stub_agents: Collection[str] = ()) -> bool:
+    """Return whether an agent is replaced by a stub because it has no model or is in ``stub_agents``.
+
+    Examples
+    --------
+    >>> import hasim.cluster.agents.import_all
+    >>> is_stub("ocf:heartbeat:tomcat"), is_stub("ocf:heartbeat:IPaddr2"), is_stub("ocf:heartbeat:nosuch")
+    (True, False, False)
+    """
+    return name in stub_agents or (name in _PACKAGED and name not in _agents)
+
+
+def find_agent(agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()) -> ResourceAgent | None:
+    """Return the agent with this name, its stub (see `is_stub`), or None if it is not installed.
+
+    Any other OCF agent is run as a script, whose file may be missing on a machine.
+    """
+    name = format_agent_name(agent_class, provider, type_)
+    if is_stub(name, stub_agents):
+        return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
+    return _agents.get(name) or _agents.get(SCRIPT if agent_class == "ocf" else f"{agent_class}:*")
+
+
+def find_installed_agent(
+    machine: Machine, agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()
+) -> ResourceAgent | None:
+    """Return the agent that runs on a machine: as :func:`find_agent`, unless a user has changed its file."""
+    if agent_class == "ocf" and read_agent_script(machine.files, provider, type_):
+        return _agents[SCRIPT]
+    return find_agent(agent_class, provider, type_, stub_agents)
+
+
+def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[str, str]) -> ResourceAgent:
+    """Return the agent that can tell whether a resource runs: the model, unless a script has replaced it."""
+    provider, type_ = parameters.get("#provider"), parameters.get("#type", "")
+    script = read_agent_script(machine.files, provider, type_) if provider else ""
+    return _agents[SCRIPT] if provider and script and format_model_call(provider, type_) not in script else agent
+
+
+def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
+    """Return whether a resource is running on a machine, or False if the machine is off."""
+    return machine.on and resolve_agent(machine, kind, parameters).is_running(machine, parameters)

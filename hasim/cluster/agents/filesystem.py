@@ -1,0 +1,166 @@
+"""The Filesystem agent, which mounts a device and detects concurrent mounts of a non-cluster file system."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.status.records import DoubleMountRecord
+from hasim.linux.log import syslog
+from hasim.linux.machine import Machine
+from hasim.linux.process import KILL, TERM, kill
+from hasim.linux.storage.device_paths import can_reach, get_volume_key
+from hasim.linux.storage.mount_table import (
+    MountEntry,
+    find_mount,
+    is_block_device,
+    is_local,
+    list_mounts,
+    list_submounts,
+)
+from hasim.linux.storage.mounting import MountError, find_holders, mount, unmount_all
+from hasim.util.fast_replace import replace
+
+START, MONITOR, STOP = 180, 60, 120
+GIVE_UP = 6000
+"""Time in ms for which the agent tries to unmount something busy."""
+NEEDED = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
+"""The programs that the agent asks for before any action, in packages that a small installation may lack."""
+CLUSTER_AWARE = frozenset({"gfs2", "ocfs2", "nfs", "nfs4", "cifs", "smbfs", "glusterfs", "ceph", "tmpfs", "none"})
+"""File system types that several machines may mount at the same time."""
+SINGLE = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jfs"})
+"""File system types that the agent refuses to mount on several machines."""
+
+
+def fail_missing_device(device: str) -> ActionResult:
+    """Return the result of a start whose device does not exist."""
+    return ActionResult(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", 40)
+
+
+def fail_mount(device: str, directory: str) -> ActionResult:
+    """Return the result of a start whose device cannot be mounted."""
+    return ActionResult(ERROR, f"Couldn't mount device [{device}] as {directory}", START)
+
+
+@register_agent("ocf:heartbeat:Filesystem")
+class Filesystem(ResourceAgent):
+    """ocf:heartbeat:Filesystem: a mounted file system. In a split brain, two nodes can write to the same disk."""
+
+    fits_any_server = False
+    parameters = (
+        "device", "directory", "fstype", "options", "statusfile_prefix", "run_fsck", "fast_stop", "force_clones",
+        "force_unmount",
+    )  # fmt: skip
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether something is mounted on the directory."""
+        return find_mount(machine, parameters.get("directory", "")) is not None
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        """Return the error for a missing parameter `device` or `directory`, or for a program that is not installed."""
+        if not call.parameters.get("device"):
+            return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
+        if not call.parameters.get("directory"):
+            return ActionResult(NOT_CONFIGURED, "Please specify the directory", 30)
+        missing = next((name for name in NEEDED if call.machine.find_file(name) is None), None)
+        if missing:
+            name = missing.rpartition("/")[2]
+            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {name}", 30)
+        return None
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check the mount table; with OCF_CHECK_LEVEL 10 or 20, the block device must also be readable."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        mount = find_mount(call.machine, call.parameters["directory"])
+        if mount is None:
+            return ActionResult(NOT_RUNNING, after=MONITOR)
+        level = call.parameters.get("OCF_CHECK_LEVEL", "0")
+        if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
+            return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR)
+        return ActionResult(OK, after=MONITOR)
+
+    def _is_readable(self, call: AgentCall, device: str) -> bool:
+        """Return whether the device can be read: its disk may be out of reach though it is mounted."""
+        place = get_volume_key(call.sim, call.node, device)
+        return is_block_device(call.machine, device) and can_reach(call.sim, call.node, place)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Mount the device; fails if it is missing, has no such file system, is read-only or out of reach."""
+        lacking = self._validate(call) or self._is_unsafe_clone(call)
+        if lacking:
+            return lacking
+        device, directory = call.parameters["device"], call.parameters["directory"].rstrip("/") or "/"
+        fstype = call.parameters.get("fstype") or "auto"
+        if find_mount(call.machine, directory):
+            return ActionResult(OK, after=START)
+        if list_submounts(call.machine, directory):
+            return ActionResult(NOT_CONFIGURED, after=START)
+        if is_local(device, fstype) and not is_block_device(call.machine, device):
+            return fail_missing_device(device)
+        try:
+            if not call.machine.files.is_dir(directory):
+                files = call.machine.files.mkdir(directory, now=call.sim.now, parents=True)
+                call.set_machine(replace(call.machine, files=files))
+        except OSError:
+            return ActionResult(NOT_INSTALLED, f"Couldn't find directory  [{directory}] to use as a mount point", 40)
+        try:
+            mount(call.sim, call.node, MountEntry(device, directory, fstype, call.parameters.get("options") or "rw"))
+        except MountError as error:
+            syslog(call.sim, call.node, "Filesystem", f"mount: {directory}: {error}")
+            return fail_mount(device, directory)
+        done = find_mount(call.machine, directory)
+        if done is not None:
+            self._record_double_mount(call, done)
+        return ActionResult(OK, after=START)
+
+    def _is_unsafe_clone(self, call: AgentCall) -> ActionResult | None:
+        """Return whether the resource is a clone of a file system that only one machine may mount."""
+        fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
+        cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
+        if not cloned or fstype not in SINGLE or "ro" in options or is_true(call.parameters.get("force_clones")):
+            return None
+        return ActionResult(
+            NOT_CONFIGURED, f"DANGER! {fstype} on {call.parameters['device']} is NOT cluster-aware!", 40
+        )
+
+    def _record_double_mount(self, call: AgentCall, mount: MountEntry) -> None:
+        """Record a "double-mount" if another machine has the same disk mounted without a cluster file system."""
+        if mount.fstype in CLUSTER_AWARE or not is_local(mount.device, mount.fstype):
+            return
+        others = [name for name, machine in call.sim.machines.items() if name != call.node and machine.on]
+        place = get_volume_key(call.sim, call.node, mount.device)
+        if "drbd" in mount.device or call.machine.os.name:  # the same path may name different data on another machine
+            others = [name for name in others if get_volume_key(call.sim, name, mount.device) == place]
+        for name in others:
+            if any(other.device == mount.device for other in list_mounts(call.sim.machines[name])):
+                text = f"{mount.device} was mounted on {name} and {call.node} at the same time, corrupting its data"
+                call.sim.record(
+                    DoubleMountRecord(call.sim.time, call.node, text, device=mount.device, nodes=[name, call.node])
+                )
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Unmount the directory and everything below it; kills the processes in it, unless force_unmount says no.
+
+        A file system that the NFS server exports is busy, which no signal changes: the agent gives up after 6 seconds.
+        """
+        lacking = self._validate(call)
+        directory = call.parameters.get("directory", "").rstrip("/") or "/"
+        if lacking or find_mount(call.machine, directory) is None:
+            return lacking or ActionResult(OK, after=STOP)
+        if is_true(call.parameters.get("force_unmount") or "yes"):
+            for pid in filter(None, find_holders(call.machine, directory)):
+                kill(call.sim, call.node, pid, KILL if call.phase else TERM)
+        if not find_holders(call.machine, directory):
+            unmount_all(call.sim, call.node, directory)
+            return ActionResult(OK, after=STOP)
+        if call.elapsed < GIVE_UP:
+            return ActionPending("again", 1000)
+        return ActionResult(ERROR, f"Couldn't unmount {directory}, giving up!", STOP)
+
+    def notify(self, call: AgentCall) -> ActionOutcome:
+        """Ignore notifications."""
+        return ActionResult(OK, after=20)

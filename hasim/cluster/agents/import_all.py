@@ -1,0 +1,14 @@
+"""Importing this module imports every module of this package and of those in it, and so registers all agents."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from pkgutil import walk_packages
+
+from hasim.cluster import agents
+from hasim.cluster.agents import list_agents
+
+__all__ = ["list_agents"]
+
+for _module in sorted(info.name for info in walk_packages(agents.__path__, f"{agents.__name__}.")):
+    import_module(_module)

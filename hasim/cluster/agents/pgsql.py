@@ -1,0 +1,193 @@
+"""pgsql: a database server, alone or as primary and standbys, whose promotion scores follow the replication.
+
+Simulated are the server's process, the data's position (how many primaries its timeline has seen), streaming over the
+network, and the lock file with which the agent keeps a crashed primary from coming back with data of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED, UNIMPLEMENTED
+from hasim.cluster.daemons import attributes
+from hasim.linux.machine import Machine
+from hasim.linux.network.reachability import can_reach_peer
+from hasim.linux.process import TERM, kill, spawn
+
+QUICK, START, STOP, PROMOTE = 120, 1300, 1200, 1500
+DATA, TMP = "/var/lib/pgsql/data", "/var/lib/pgsql/tmp"
+POSITION = "hasim_position"
+"""The name of the file in the data directory that has the position."""
+BEST, STREAMING, NEVER = "1000", "100", "-INFINITY"
+
+
+@register_agent("ocf:heartbeat:pgsql")
+class Pgsql(ResourceAgent):
+    """ocf:heartbeat:pgsql: PostgreSQL, either standalone or with synchronous or asynchronous replication."""
+
+    fits_any_server = False
+    wide = True
+    parameters = (
+        "pgctl", "start_opt", "ctl_opt", "psql", "pgdata", "pgdba", "pghost", "pgport", "pglibs", "monitor_user",
+        "monitor_password", "monitor_sql", "config", "pgdb", "logfile", "socketdir", "stop_escalate", "rep_mode",
+        "node_list", "restore_command", "archive_cleanup_command", "recovery_end_command", "master_ip", "repuser",
+        "primary_conninfo_opt", "restart_on_promote", "replication_slot_name", "tmpdir", "xlog_check_count",
+        "crm_attr_timeout", "stop_escalate_in_slave", "check_wal_receiver",
+    )  # fmt: skip
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the server's process is alive."""
+        return self._server(machine, parameters) is not None
+
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the server is a primary."""
+        pid = self._server(machine, parameters)
+        process = machine.find_process(pid) if pid else None
+        return process is not None and process.data["role"] == "primary"
+
+    def _data(self, parameters: Mapping[str, str]) -> str:
+        return parameters.get("pgdata") or DATA
+
+    def _server(self, machine: Machine, parameters: Mapping[str, str]) -> int | None:
+        pids = (
+            p.pid for p in machine.processes.find_by_name("postgres") if p.data.get("pgdata") == self._data(parameters)
+        )
+        return next(pids, None)
+
+    def _replicates(self, call: AgentCall) -> bool:
+        return call.parameters.get("rep_mode", "none") in ("async", "sync", "slave")
+
+    def _lock(self, call: AgentCall) -> str:
+        return f"{call.parameters.get('tmpdir') or TMP}/PGSQL.lock"
+
+    def _role(self, call: AgentCall, node: str = "") -> str:
+        """Return the role of the server on a node, ``primary`` or ``standby``; "" if it does not run."""
+        machine = call.sim.machines[node or call.node]
+        pid = self._server(machine, call.parameters) if machine.on else None
+        process = machine.find_process(pid) if pid else None
+        return str(process.data["role"]) if process else ""
+
+    def _position(self, call: AgentCall, node: str = "") -> int:
+        path = f"{self._data(call.parameters)}/{POSITION}"
+        files = call.sim.machines[node or call.node].files
+        return int(files.read(path)) if files.is_file(path) else 1
+
+    def _advance(self, call: AgentCall, position: int) -> None:
+        if self._position(call) != position:
+            path = f"{self._data(call.parameters)}/{POSITION}"
+            call.set_machine(call.machine.with_file(path, f"{position}\n", now=call.sim.now))
+
+    def _find_primary(self, call: AgentCall) -> str:
+        """Return the first node with a primary that this node can reach over the network, or ""."""
+        reachable = (
+            n for n in call.sim.nodes if n != call.node and can_reach_peer(call.sim, call.node, n, "tcp", 5432)
+        )
+        return next((name for name in reachable if self._role(call, name) == "primary"), "")
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check the server's process and role; with replication, also update its attributes and promotion score."""
+        role = self._role(call)
+        if not role:
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        if not self._replicates(call):
+            return ActionResult(OK, after=QUICK)
+        if not call.probe:
+            self._update_status(call, role)
+        return ActionResult(PROMOTED if role == "primary" else OK, after=QUICK)
+
+    def _update_status(self, call: AgentCall, role: str) -> None:
+        """Set the attributes for status and data status, and the promotion score, by the state of the replication."""
+        if role == "primary":
+            self._publish(call, "PRI", "LATEST", BEST)
+        elif primary := self._find_primary(call):
+            self._advance(call, self._position(call, primary))
+            mode = "sync" if call.parameters.get("rep_mode") == "sync" else "async"
+            data = "STREAMING|SYNC" if mode == "sync" else "STREAMING|ASYNC"
+            self._publish(call, f"HS:{mode}", data, STREAMING)
+        elif self._is_best(call):
+            self._publish(call, "HS:alone", None, BEST)
+        else:
+            self._publish(call, "HS:alone", "DISCONNECT", NEVER)
+
+    def _is_best(self, call: AgentCall) -> bool:
+        """Whether this standby has the newest data of all reachable ones; the first by name wins among equals."""
+        reachable = [
+            n for n in call.sim.nodes if n != call.node and can_reach_peer(call.sim, call.node, n, "tcp", 5432)
+        ]
+        rivals = [(-self._position(call, n), n) for n in reachable if self._role(call, n) == "standby"]
+        return all((-self._position(call), call.node) < rival for rival in rivals)
+
+    def _publish(self, call: AgentCall, status: str, data: str | None, score: str | None) -> None:
+        resource = call.request.resource
+        attributes.update(call.sim, call.node, call.node, f"{resource}-status", status)
+        if data is not None:
+            attributes.update(call.sim, call.node, call.node, f"{resource}-data-status", data)
+        attributes.update(call.sim, call.node, call.node, f"master-{resource}", score)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the server, with replication as a standby; fails if a crashed primary has left its lock file."""
+        if call.parameters.get("rep_mode", "none") not in ("none", "async", "sync", "slave"):
+            return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", QUICK)
+        if self._role(call):
+            return ActionResult(OK, after=QUICK)
+        if not call.machine.files.is_dir(self._data(call.parameters)):
+            return ActionResult(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", QUICK)
+        if self._replicates(call) and call.machine.find_file(self._lock(call)):
+            reason = f"My data may be inconsistent. You have to remove {self._lock(call)} file to force start."
+            return ActionResult(ERROR, reason, QUICK)
+        self._launch(call, "standby" if self._replicates(call) else "single")
+        if self._replicates(call):
+            self._update_status(call, "standby")
+        return ActionResult(OK, after=START)
+
+    def _launch(self, call: AgentCall, role: str) -> None:
+        command = f"/usr/bin/postgres -D {self._data(call.parameters)}"
+        data = {"pgdata": self._data(call.parameters), "role": role}
+        spawn(call.sim, call.node, "postgres", command, user=call.parameters.get("pgdba") or "postgres", data=data)
+
+    def _terminate(self, call: AgentCall) -> None:
+        pid = self._server(call.machine, call.parameters)
+        if pid is not None:
+            kill(call.sim, call.node, pid, TERM)
+
+    def promote(self, call: AgentCall) -> ActionOutcome:
+        """Become primary: restart the server in that role, create the lock file, and begin a new timeline."""
+        if not self._replicates(call):
+            return ActionResult(UNIMPLEMENTED, after=QUICK)
+        if not self._role(call):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        if self._role(call) != "primary":
+            self._terminate(call)
+            self._launch(call, "primary")
+            call.set_machine(call.machine.with_file(self._lock(call), "", now=call.sim.now))
+            self._advance(call, self._position(call) + 1)
+        self._update_status(call, "primary")
+        return ActionResult(OK, after=PROMOTE)
+
+    def demote(self, call: AgentCall) -> ActionOutcome:
+        """Stop the server: a primary cannot become a standby while it runs."""
+        if not self._replicates(call):
+            return ActionResult(UNIMPLEMENTED, after=QUICK)
+        return self.stop(call)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the server; a primary removes its lock file only if no other node has a standby."""
+        role = self._role(call)
+        self._terminate(call)
+        if self._role(call):
+            return ActionResult(ERROR, "Can't stop PostgreSQL.", STOP)
+        if self._replicates(call):
+            if role == "primary" and not self._has_standby(call):
+                call.set_machine(call.machine.without_file(self._lock(call)))
+            self._publish(call, "STOP", "DISCONNECT" if role != "primary" else "LATEST", NEVER)
+        return ActionResult(OK, after=STOP if role else QUICK)
+
+    def _has_standby(self, call: AgentCall) -> bool:
+        return any(n != call.node and self._role(call, n) == "standby" for n in call.sim.nodes)
+
+    def notify(self, call: AgentCall) -> ActionOutcome:
+        """Update the promotion score after an action on another instance."""
+        if role := self._role(call):
+            self._update_status(call, role)
+        return ActionResult(OK, after=QUICK)

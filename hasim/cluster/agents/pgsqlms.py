@@ -1,0 +1,188 @@
+"""The pgsqlms agent (PAF): PostgreSQL servers start as standbys, and the primary's monitor scores its successors."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
+from hasim.cluster.daemons import attributes
+from hasim.linux.machine import Machine
+from hasim.linux.process import TERM, kill, spawn
+from hasim.linux.services import postgres
+from hasim.linux.services.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, RECOVERY_CONF, SHUT_DOWN, SIGNAL
+
+ARGUMENTS, FAILED_PROMOTED = 2, 9
+"""Further exit statuses: the machine's files do not fit; a promoted instance has failed."""
+QUICK, START, STOP, PROMOTE, RECOVERY = 200, 1300, 1200, 1200, 2500
+FIRST, BEST, STEP, CUT_OFF = "1", 1000, 10, "-1000"
+"""Promotion scores: of the server that was a primary before the first start; of the best standby, and how much less the
+next one has; of a node whose server does not follow."""
+
+
+@register_agent("ocf:heartbeat:pgsqlms")
+class Pgsqlms(ResourceAgent):
+    """ocf:heartbeat:pgsqlms: PostgreSQL Automatic Failover (PAF). Replication lag is not simulated."""
+
+    fits_any_server = False
+    has_metadata = False
+    wide = True
+    parameters = (
+        "system_user", "bindir", "pgdata", "datadir", "pghost", "pgport", "maxlag", "recovery_template", "start_opts",
+    )  # fmt: skip
+    timeouts: ClassVar[Mapping[str, int]] = {
+        "start": 60, "stop": 60, "promote": 30, "demote": 120, "monitor": 10, "notify": 60,
+    }  # fmt: skip
+
+    def _data(self, parameters: Mapping[str, str]) -> str:
+        return (parameters.get("pgdata") or "/var/lib/pgsql/data").rstrip("/")
+
+    def _get_template(self, parameters: Mapping[str, str]) -> str:
+        return parameters.get("recovery_template") or f"{self._data(parameters)}/{RECOVERY_CONF}.pcmk"
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the server's process is alive."""
+        return postgres.find_server(machine, self._data(parameters)) is not None
+
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the server is a primary."""
+        return postgres.get_role(machine, self._data(parameters)) == PRIMARY
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        """Return the error for missing programs, or a data directory that is no standby's of this node."""
+        data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
+        if call.machine.find_file(f"{bindir}/pg_ctl") is None:
+            return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
+        if call.machine.find_file(f"{data}/PG_VERSION") is None:
+            return ActionResult(ARGUMENTS, f'PG_VERSION does not exist in "{data}"', QUICK)
+        template = self._get_template(call.parameters)
+        if postgres.uses_recovery_conf(call.machine, data):
+            if not call.machine.files.is_file(template):
+                return ActionResult(ARGUMENTS, f'Recovery template file "{template}" does not exist', QUICK)
+            if not postgres.has_standby_mode(call.machine.files.read(template)):
+                return ActionResult(ARGUMENTS, 'Recovery template file must contain "standby_mode = on"', QUICK)
+        words = postgres.get_primary_conninfo(call.machine, data, template).split()
+        if f"application_name={call.node}" not in words:
+            text = f'parameter "primary_conninfo" MUST contain "application_name={call.node}"'
+            return ActionResult(ARGUMENTS, text, QUICK)
+        return None
+
+    def _state(self, call: AgentCall) -> int:
+        """Return the exit status of a monitor; after a crash, the role is read from the data directory."""
+        data = self._data(call.parameters)
+        role = postgres.get_role(call.machine, data)
+        if role:
+            return PROMOTED if role == PRIMARY else OK
+        if call.machine.find_file(f"{data}/{LABEL}") is not None:
+            return NOT_RUNNING
+        left = postgres.read_control(call.machine, data)[0]
+        return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(left, NOT_RUNNING)
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Report the role. The primary also sets the promotion scores of all other nodes."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        state = self._state(call)
+        if state == PROMOTED:
+            self._score_standbys(call)
+        elif state == OK:
+            postgres.follow(call.sim, call.node, self._data(call.parameters))
+        reason = f'Instance "{call.request.resource}" controldata indicates a running primary instance, it has crashed'
+        return ActionResult(state, reason if state == FAILED_PROMOTED else "", QUICK)
+
+    def _score_standbys(self, call: AgentCall) -> None:
+        """Score the standbys by name, since all have the same data here; who is not connected may not be promoted."""
+        members = call.sim.stacks[call.node].corosync
+        others = [node for node in (members.members if members else ()) if node != call.node]
+        linked = [
+            standby
+            for standby in others
+            if postgres.follow(call.sim, standby, self._data(call.parameters)) == call.node
+        ]
+        for place, node in enumerate(sorted(linked)):
+            self._score(call, str(BEST - STEP * place), node)
+        for node in others:
+            if node not in linked:
+                self._score(call, CUT_OFF, node)
+        self._score(call, str(BEST + 1))
+
+    def _score(self, call: AgentCall, score: str, node: str = "") -> None:
+        attributes.update(call.sim, call.node, node or call.node, f"master-{call.request.resource}", score)
+
+    def _has_scores(self, call: AgentCall) -> bool:
+        daemon = call.sim.stacks[call.node].attributes
+        known = daemon.attributes.get(f"master-{call.request.resource}") if daemon else None
+        return known is not None and any(known.values.values())
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the server as a standby. The very first time, the one that was a primary may be promoted."""
+        lacking = self._validate(call)
+        state = self._state(call)
+        if lacking or state == OK:
+            return lacking or ActionResult(OK, after=QUICK)
+        if state != NOT_RUNNING:
+            return ActionResult(
+                ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', QUICK
+            )
+        data = self._data(call.parameters)
+        before = postgres.read_control(call.machine, data)[0]
+        name, text = SIGNAL, ""
+        if postgres.uses_recovery_conf(call.machine, data):
+            name, text = RECOVERY_CONF, call.machine.files.read(self._get_template(call.parameters))
+        call.set_machine(call.machine.with_file(f"{data}/{name}", text, now=call.sim.now))
+        self._launch(call)
+        if not postgres.get_role(call.machine, data):
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START)
+        if before == SHUT_DOWN and not self._has_scores(call):
+            self._score(call, FIRST)
+        return ActionResult(OK, after=START)
+
+    def _launch(self, call: AgentCall) -> None:
+        bindir = call.parameters.get("bindir") or "/usr/bin"
+        user = call.parameters.get("system_user") or "postgres"
+        spawn(call.sim, call.node, "postgres", f"{bindir}/postgres -D {self._data(call.parameters)}", user=user)
+
+    def _terminate(self, call: AgentCall) -> None:
+        """Stop the server in order; one that has crashed is started before, so that it recovers."""
+        if self._state(call) in (FAILED_PROMOTED, ERROR):
+            self._launch(call)
+        process = postgres.find_server(call.machine, self._data(call.parameters))
+        if process is not None:
+            kill(call.sim, call.node, process.pid, TERM)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the server; fails if it does not end."""
+        lacking = self._validate(call)
+        if lacking or self._state(call) == NOT_RUNNING:
+            return lacking or ActionResult(OK, after=QUICK)
+        crashed = not self.is_running(call.machine, call.parameters)
+        self._terminate(call)
+        if self.is_running(call.machine, call.parameters):
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP)
+        return ActionResult(OK, after=RECOVERY if crashed else STOP)
+
+    def demote(self, call: AgentCall) -> ActionOutcome:
+        """Stop the primary and start it again as a standby."""
+        lacking = self._validate(call)
+        if lacking or self._state(call) == OK:
+            return lacking or ActionResult(OK, after=QUICK)
+        self._terminate(call)
+        started = self.start(call)
+        return (
+            ActionResult(OK, after=START + STOP) if isinstance(started, ActionResult) and started.rc == OK else started
+        )
+
+    def promote(self, call: AgentCall) -> ActionOutcome:
+        """Make the standby a primary."""
+        state = self._state(call)
+        if state == OK:
+            postgres.promote(call.sim, call.node, self._data(call.parameters))
+        return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE)
+
+    def notify(self, call: AgentCall) -> ActionOutcome:
+        """Let a standby that has lost its primary look for the next one."""
+        if self._state(call) == OK:
+            postgres.follow(call.sim, call.node, self._data(call.parameters))
+        return ActionResult(OK, after=QUICK)

@@ -1,0 +1,226 @@
+"""The agents of nginx, HAProxy and MariaDB. Each starts a server and monitors the process in its pid file."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.status_page import fetch_page, has_match
+from hasim.cluster.agents.stub import StubAgent, find_promotable
+from hasim.linux.machine import Machine
+from hasim.linux.process import HUP, KILL, TERM, Process, kill
+from hasim.linux.services.servers import haproxy, mysql, nginx
+from hasim.linux.services.servers.config import ServerError
+from hasim.linux.services.servers.lifecycle import find_mysqld, find_server, start_server
+
+MONITOR, START, STOP, DATABASE_START = 60, 200, 1100, 2100
+"""Durations in ms. The real agents sleep for a second after a stop, and for two after the start of a database."""
+KILL_MARGIN = 5000
+"""A server that ignores TERM is killed this many ms before the operation times out."""
+
+
+def _stop_process(call: AgentCall, process: Process | None) -> ActionOutcome:
+    """Send TERM and wait for the process to end; send KILL shortly before the timeout."""
+    if process is None:
+        return ActionResult(OK, after=MONITOR)
+    if not call.phase or call.elapsed >= call.request.timeout - KILL_MARGIN:
+        kill(call.sim, call.node, process.pid, KILL if call.phase else TERM)
+    return ActionPending("stopping", STOP)
+
+
+class PidFileAgent(ResourceAgent):
+    """Base class of the agents that run one program and find its process by the pid file."""
+
+    fits_any_server = False
+    program: ClassVar[str]
+
+    def build_command(self, parameters: Mapping[str, str]) -> list[str]:
+        """Return the command line of the server."""
+        raise NotImplementedError
+
+    def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        """Return the path of the pid file."""
+        raise NotImplementedError
+
+    def validate_all(self, call: AgentCall) -> ActionResult:
+        """Check that the server is installed."""
+        if call.machine.find_file(self.program) is None:
+            return ActionResult(NOT_INSTALLED, f"{self.program} is not installed")
+        return ActionResult(OK)
+
+    def _find_process(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
+        if not machine.processes.find_by_name(self.program.rpartition("/")[2]):
+            return None
+        return find_server(machine, self.get_pid_file(machine, parameters))
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the process in the pid file is alive."""
+        return self._find_process(machine, parameters) is not None
+
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the process is alive and not frozen."""
+        process = self._find_process(machine, parameters)
+        return process is not None and not process.stopped
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Return OK if the process is alive, else NOT_RUNNING."""
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=MONITOR)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the server unless it is running."""
+        if not self.is_running(call.machine, call.parameters):
+            if (result := self.validate_all(call)).rc:
+                return result
+            try:
+                start_server(call.sim, call.node, self.build_command(call.parameters))
+            except ServerError as error:
+                return ActionResult(ERROR, str(error), START)
+        return ActionResult(OK, after=START)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the server; OK also if it is not running."""
+        return _stop_process(call, self._find_process(call.machine, call.parameters))
+
+
+@register_agent("ocf:heartbeat:nginx")
+class NginxAgent(PidFileAgent):
+    """ocf:heartbeat:nginx: the web server, monitored through its PID file and, at depth 10, its status page."""
+
+    program = "/usr/sbin/nginx"
+
+    def build_command(self, parameters: Mapping[str, str]) -> list[str]:
+        """Return the command line with the configuration file."""
+        return [self.program, "-c", parameters.get("configfile") or nginx.CONFIG]
+
+    def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        """Return the ``pid`` directive, which the agent finds even in a file with errors."""
+        path = self.build_command(parameters)[-1]
+        match = re.search(
+            r"(?m)^\s*pid\s+\"?([^\s;\"]+)", machine.files.read(path) if machine.files.is_file(path) else ""
+        )
+        return match[1] if match else nginx.PID_FILE
+
+    def validate_all(self, call: AgentCall) -> ActionResult:
+        """Check the installation and the configuration, as ``nginx -t`` does."""
+        if (result := super().validate_all(call)).rc:
+            return result
+        try:
+            nginx.read_config(call.machine, self.build_command(call.parameters))
+        except ServerError as error:
+            return ActionResult(NOT_INSTALLED, str(error))
+        return result
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check the process and, from depth 10, that the status page matches ``status10regex``."""
+        process = self._find_process(call.machine, call.parameters)
+        depth = call.parameters.get("OCF_CHECK_LEVEL") or call.request.meta.get("OCF_CHECK_LEVEL", "")
+        if process is None or not depth.isdecimal() or int(depth[:9]) < 10:
+            return super().monitor(call)
+        address, port = next(iter(process.data["server"].listen), ("", 80))
+        url = call.parameters.get("status10url") or f"http://{address or 'localhost'}:{port}/nginx_status"
+        response = fetch_page(call, url)
+        if response is not None and not response.status:
+            return ActionPending("silent", STOP)
+        pattern = call.parameters.get("status10regex") or "Reading: [0-9]+ Writing: [0-9]+ Waiting: [0-9]+"
+        return ActionResult(OK if has_match(response, pattern) else ERROR, after=MONITOR)
+
+    def reload(self, call: AgentCall) -> ActionOutcome:
+        """Make the server read its configuration again, or start it."""
+        process = self._find_process(call.machine, call.parameters)
+        if process is None:
+            return self.start(call)
+        kill(call.sim, call.node, process.pid, HUP)
+        return ActionResult(OK, after=MONITOR)
+
+
+@register_agent("ocf:heartbeat:haproxy")
+class HaproxyAgent(PidFileAgent):
+    """ocf:heartbeat:haproxy: the load balancer. This third-party agent must be downloaded with curl or wget."""
+
+    program = "/usr/sbin/haproxy"
+    has_metadata = False
+    parameters = ("binpath", "conffile", "extraconf")
+
+    def build_command(self, parameters: Mapping[str, str]) -> list[str]:
+        """Return the command line with the configuration and pid files."""
+        return [self.program, "-f", parameters.get("conffile") or haproxy.CONFIG, "-p", "/run/haproxy.pid"]
+
+    def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        """Return the pid file on the command line."""
+        return self.build_command(parameters)[-1]
+
+
+@register_agent("ocf:heartbeat:mysql", "ocf:heartbeat:mariadb", "ocf:heartbeat:galera")
+class MysqlAgent(StubAgent):
+    """A MariaDB or MySQL server with its data directory. Instances can be promoted but do not replicate."""
+
+    fits_any_server = False
+
+    def _get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        default = "/run/mysqld/mysqld.pid" if machine.os.family == "debian" else "/run/mysql/mysqld.pid"
+        return parameters.get("pid") or default
+
+    def _get_config(self, call: AgentCall) -> str:
+        is_debian = call.machine.os.family == "debian"
+        return call.parameters.get("config") or ("/etc/mysql/my.cnf" if is_debian else "/etc/my.cnf")
+
+    def _process(self, call: AgentCall) -> Process | None:
+        return find_server(call.machine, self._get_pid_file(call.machine, call.parameters))
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the process in the pid file is alive."""
+        return find_server(machine, self._get_pid_file(machine, parameters)) is not None
+
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the process is alive and not frozen."""
+        process = find_server(machine, self._get_pid_file(machine, parameters))
+        return process is not None and not process.stopped
+
+    def validate_all(self, call: AgentCall) -> ActionResult:
+        """Check that the program, the option file and the data directory exist."""
+        files, binary = call.machine.files, call.parameters.get("binary") or "/usr/bin/mysqld_safe"
+        datadir = call.parameters.get("datadir") or mysql.DATADIR
+        if not find_mysqld(call.machine) or (binary.startswith("/") and not files.is_file(binary)):
+            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {binary}")
+        if not files.is_file(self._get_config(call)):
+            return ActionResult(NOT_INSTALLED, f"Config {self._get_config(call)} doesn't exist")
+        return (
+            ActionResult(OK)
+            if files.is_dir(datadir)
+            else ActionResult(NOT_INSTALLED, f"Datadir {datadir} doesn't exist")
+        )
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the server unless it is running; ``enable_creation`` initializes an empty data directory."""
+        if (result := self.validate_all(call)).rc or self._process(call) is not None:
+            return result
+        datadir = call.parameters.get("datadir") or mysql.DATADIR
+        is_promotable = call.request.resource.partition(":")[0] in find_promotable(call)
+        words = [
+            find_mysqld(call.machine),
+            f"--defaults-file={self._get_config(call)}",
+            f"--pid-file={self._get_pid_file(call.machine, call.parameters)}",
+            f"--socket={call.parameters.get('socket') or mysql.SOCKETS[call.machine.os.family]}",
+            f"--datadir={datadir}",
+            *call.parameters.get("additional_parameters", "").split(),
+            *["--skip-slave-start"] * is_promotable,
+        ]
+        try:
+            if is_true(call.parameters.get("enable_creation")) and not mysql.is_initialized(
+                call.machine.files, datadir
+            ):
+                mysql.create_databases(call.sim, call.node, datadir)
+            start_server(call.sim, call.node, words, resource=call.request.resource)
+        except (ServerError, OSError) as error:
+            return ActionResult(ERROR, f"MySQL server failed to start: {error}", DATABASE_START)
+        self._update_score(call, promoted=False)
+        return ActionResult(OK, after=DATABASE_START)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the server; OK also if it is not running."""
+        self._update_score(call, None)
+        return _stop_process(call, self._process(call))

@@ -1,0 +1,36 @@
+"""The request with which the agents of web servers check a status page."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+
+from hasim.cluster.agents import AgentCall
+from hasim.linux.network.reachability import ConnectFailure, http_get, resolve
+from hasim.linux.services.httpd import HttpResponse
+from hasim.util.posix_regex import PosixRegex, compile_pattern
+from hasim.util.posix_regex_parser import EGREP, PatternError
+
+
+def fetch_page(call: AgentCall, url: str) -> HttpResponse | None:
+    """Return the response for a URL, or None if the connection fails. An unknown host name means the local host."""
+    authority, _, path = (url.partition("://")[2] or url).partition("/")
+    host, _, port = authority.partition(":")
+    address = resolve(call.sim, call.node, host) or "127.0.0.1"
+    answer = http_get(call.sim, call.node, address, int(port[:9]) if port.isdecimal() else 80, f"/{path}")
+    return None if isinstance(answer, ConnectFailure) else answer
+
+
+def has_match(response: HttpResponse | None, pattern: str) -> bool:
+    """Return whether a page was served and matches an extended regular expression, as with ``grep -Ei``."""
+    if response is None or response.status != 200:
+        return False
+    try:
+        regex = _compile(pattern)
+    except PatternError:
+        return False
+    return any(map(regex.is_found_in, reversed(response.body.splitlines())))
+
+
+@lru_cache(maxsize=16)
+def _compile(pattern: str) -> PosixRegex:
+    return compile_pattern(pattern, EGREP, ignore_case=True)

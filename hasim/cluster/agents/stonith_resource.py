@@ -1,0 +1,93 @@
+"""The stonith resource class. Starting a fence device only enables its monitoring.
+
+The devices themselves, and what they do to machines, are in :mod:`hasim.cluster.fencing`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.base import FENCE_STUB
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
+from hasim.cluster.daemons.daemon_state import ExecutorState
+from hasim.cluster.fencing.agents import (
+    DEFAULT_RETRIES,
+    FENCE_AGENTS,
+    PAUSE,
+    FenceCall,
+    FenceResult,
+)
+from hasim.cluster.fencing.stubs import find_fence_agent
+from hasim.linux.machine import Machine
+from hasim.util.fast_replace import replace
+
+NOT_EXECUTED = 4
+"""The execution status of an operation that could not be requested."""
+QUICK = 1
+"""Duration in ms of operations that do not run the fence agent."""
+NO_FENCER = "Lost connection to fencer"
+
+
+@register_agent(*(f"stonith:{name}" for name in FENCE_AGENTS), FENCE_STUB)
+class StonithResource(ResourceAgent):
+    """A fence device."""
+
+    fits_any_server = False
+    in_executor: ClassVar[bool] = True
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return False: a started fence device exists only in the executor."""
+        return False
+
+    def _executor(self, call: AgentCall) -> ExecutorState | None:
+        return call.sim.stacks[call.node].executor
+
+    def _mark(self, call: AgentCall, started: bool) -> None:
+        executor = self._executor(call)
+        if executor is not None:
+            name = {call.request.resource}
+            devices = executor.devices | name if started else executor.devices - name
+            call.sim.stacks[call.node] = replace(
+                call.sim.stacks[call.node], executor=replace(executor, devices=devices)
+            )
+
+    def _check(self, call: AgentCall) -> FenceResult:
+        """Run the fence agent's monitor; `pcmk_monitor_retries` is how often a device that does not answer is tried."""
+        kind = find_fence_agent(call.request.type, call.sim.stub_agents)
+        assert kind is not None, f"no fence agent {call.request.type}"
+        effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
+        text = call.parameters.get("pcmk_monitor_retries", "")
+        tries = max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
+        return FenceResult(tries * effect.after + (tries - 1) * PAUSE, effect.reason) if effect.reason else effect
+
+    def _started(self, call: AgentCall) -> bool:
+        executor = self._executor(call)
+        return executor is not None and call.request.resource in executor.devices
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Check once that the device answers, then record it as started."""
+        if call.sim.stacks[call.node].fencer is None:
+            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+        effect = self._check(call)
+        if effect.reason:
+            return ActionResult(ERROR, after=effect.after)
+        self._mark(call, started=True)
+        return ActionResult(OK, after=effect.after)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Record the device as stopped, which ends its monitoring."""
+        self._mark(call, started=False)
+        return ActionResult(OK, after=QUICK)
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """NOT_RUNNING if the device was not started here; a monitor that is no probe also asks the device."""
+        if call.request.interval and call.sim.stacks[call.node].fencer is None:
+            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+        if not self._started(call):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        if call.probe:
+            return ActionResult(OK, after=QUICK)
+        effect = self._check(call)
+        return ActionResult(ERROR if effect.reason else OK, after=effect.after)

@@ -1,0 +1,118 @@
+"""controld and lvmlockd: the distributed lock manager, and the locks of shared volume groups that need it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.daemons.controller import get_cluster_option
+from hasim.linux.machine import Machine
+from hasim.linux.process import TERM, find_pids, kill, spawn
+from hasim.linux.storage.lvm import get_locks, read_setting, write_setting
+
+QUICK, START, STOP = 80, 1100, 1100
+DLM, LOCKD = "dlm_controld", "lvmlockd"
+
+
+@register_agent("ocf:pacemaker:controld")
+class Controld(ResourceAgent):
+    """ocf:pacemaker:controld: the distributed lock manager. It requires fencing but does not wait for it."""
+
+    fits_any_server = False
+    parameters = ("args", "daemon", "allow_stonith_disabled")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 100}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the daemon runs."""
+        return bool(machine.processes.find_by_name(parameters.get("daemon") or DLM))
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the daemon is running."""
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the daemon; refused if the cluster has no fencing."""
+        if self.is_running(call.machine, call.parameters):
+            return ActionResult(OK, after=QUICK)
+        if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._is_fencing_enabled(call):
+            return ActionResult(NOT_CONFIGURED, after=QUICK)
+        daemon = call.parameters.get("daemon") or DLM
+        if call.machine.find_file(f"/usr/sbin/{daemon}") is None:
+            return ActionResult(NOT_RUNNING, after=START)
+        corosync = call.sim.stacks[call.node].corosync
+        data = {"cluster": corosync.conf.cluster_name} if corosync else {}
+        spawn(call.sim, call.node, daemon, f"{daemon} {call.parameters.get('args') or '-s 0'}", data=data)
+        return ActionResult(OK, after=START)
+
+    def _is_fencing_enabled(self, call: AgentCall) -> bool:
+        return is_true(get_cluster_option(call.sim, call.node, "stonith-enabled", "true"))
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(OK, after=QUICK)
+        shared = any(
+            name == call.node and attachment.fstype == "gfs2"
+            for (name, _), attachment in call.sim.storage.attached.items()
+        )
+        if shared or find_pids(call.sim, call.node, LOCKD):
+            return ActionPending("locks", 1000)
+        for pid in find_pids(call.sim, call.node, call.parameters.get("daemon") or DLM):
+            kill(call.sim, call.node, pid, TERM)
+        return ActionResult(OK, after=STOP)
+
+
+@register_agent("ocf:heartbeat:lvmlockd")
+class Lvmlockd(ResourceAgent):
+    """ocf:heartbeat:lvmlockd: the lock daemon for shared volume groups. The agent enables it in lvm.conf."""
+
+    fits_any_server = False
+    parameters = ("pidfile", "socket_path", "syslog_priority", "adopt")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the daemon runs."""
+        return bool(machine.processes.find_by_name(LOCKD))
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        missing = next(
+            (name for name in (LOCKD, "dlm_tool") if call.machine.find_file(f"/usr/sbin/{name}") is None), None
+        )
+        return (
+            ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", QUICK) if missing else None
+        )
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the daemon is running."""
+        up = self.is_running(call.machine, call.parameters)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Set use_lvmlockd, and start the daemon; the lock manager has to run."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        self._enable(call)
+        if not find_pids(call.sim, call.node, DLM):
+            return ActionResult(NOT_CONFIGURED, "DLM is not running. Is it configured?", QUICK)
+        if not self.is_running(call.machine, call.parameters):
+            spawn(call.sim, call.node, LOCKD, f"{LOCKD} -p /run/lvmlockd.pid -A 1 -g dlm")
+        return ActionResult(OK, after=START)
+
+    def _enable(self, call: AgentCall) -> None:
+        if read_setting(call.machine, "use_lvmlockd", "0") != "1":
+            call.set_machine(write_setting(call.machine, "use_lvmlockd", "1", call.sim.now))
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """End the daemon; fails while a volume of a shared group is active."""
+        lacking = self._validate(call)
+        if lacking or not self.is_running(call.machine, call.parameters):
+            return lacking or ActionResult(OK, after=QUICK)
+        if any("=" in lock for lock in get_locks(call.machine)):
+            return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP)
+        for pid in find_pids(call.sim, call.node, LOCKD):
+            kill(call.sim, call.node, pid, TERM)
+        return ActionResult(OK, after=STOP)

@@ -1,0 +1,178 @@
+"""The LVM-activate agent, which activates a volume group exclusively or, with lvmlockd, on several nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.linux.machine import Machine
+from hasim.linux.process import find_pids
+from hasim.linux.storage import lvm
+from hasim.linux.storage.device_paths import can_reach, get_mapper_path, list_reachable_groups
+from hasim.linux.storage.disks import VolumeGroup
+from hasim.util.fast_replace import replace
+
+QUICK, START, STOP = 120, 450, 300
+ARGUMENTS = 2
+"""The exit status for settings of the machine that do not fit the parameters."""
+
+
+def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
+    """Return why ``volume_list`` in lvm.conf does not reserve a group for activation by tag, or "" if it does."""
+    listed = lvm.read_setting(machine, "volume_list")
+    if not listed:
+        return "The volume_list filter must be initialized in lvm.conf for exclusive activation without clvmd"
+    if f'"@{tag}"' in listed or f'"{group.name}"' in listed:
+        return f'The volume_list in lvm.conf must not contain the cluster tag, "{tag}", or volume group, {group.name}'
+    return ""
+
+
+@register_agent("ocf:heartbeat:LVM-activate")
+class LvmActivate(ResourceAgent):
+    """A volume group that is active on one node (system_id, tagging) or on all (lvmlockd)."""
+
+    fits_any_server = False
+    parameters = ("vgname", "lvname", "vg_access_mode", "activation_mode", "tag", "partial_activation")
+    required = ("vgname", "vg_access_mode")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether a volume of the group, or the one that is named, is active."""
+        group, volume = parameters.get("vgname", ""), parameters.get("lvname", "")
+        if volume:
+            return machine.find_file(get_mapper_path(group, volume)) is not None
+        return lvm.has_active_volumes(machine, group)
+
+    def _is_active(self, call: AgentCall) -> bool:
+        return self.is_running(call.machine, call.parameters)
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check for active volumes; at level 10, also read from one, which fails without a path to the disk."""
+        if not self._is_active(call):
+            return ActionResult(NOT_RUNNING if call.probe else ERROR, after=QUICK)
+        level = call.parameters.get("OCF_CHECK_LEVEL", "0")
+        if level not in ("0", "10"):
+            return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", QUICK)
+        group = next(
+            (
+                candidate
+                for candidate in call.sim.storage.groups.values()
+                if candidate.name == call.parameters["vgname"]
+            ),
+            None,
+        )
+        lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
+        return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        """Return the error for parameters that can never work."""
+        mode = call.parameters.get("activation_mode") or "exclusive"
+        if not call.parameters.get("vgname"):
+            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
+        if mode not in ("shared", "exclusive"):
+            return ActionResult(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", QUICK)
+        return None
+
+    def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
+        """Return the group to start, or the error for which the agent does not touch it."""
+        name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
+        try:
+            group = lvm.get_group(call.sim, call.node, name, others=True)
+        except lvm.LvmError:
+            return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", QUICK)
+        if wanted != "tagging" and wanted != self._mode(group):
+            text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
+            return ActionResult(NOT_CONFIGURED, text, QUICK)
+        if not group.volumes:
+            return ActionResult(NOT_CONFIGURED, f"Volume group [{name}] doesn't contain any logical volume!", QUICK)
+        volume = call.parameters.get("lvname")
+        if volume and volume not in group.volumes:
+            return ActionResult(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", QUICK)
+        return self._check_setup(call, group) or group
+
+    def _mode(self, group: VolumeGroup) -> str:
+        return "lvmlockd" if group.lock_type else "system_id" if group.system_id else "tagging" if group.tags else ""
+
+    def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
+        """Return an error if lvm.conf or the daemons do not match the access mode."""
+        mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
+        if mode == "system_id" and not lvm.get_system_id(machine):
+            return ActionResult(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
+        if mode == "lvmlockd" and lvm.read_setting(machine, "use_lvmlockd", "0") != "1":
+            real = lvm.read_setting(machine, "use_lvmlockd", "0")
+            return ActionResult(ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", QUICK)
+        if mode == "lvmlockd" and not find_pids(call.sim, call.node, "lvmlockd"):
+            return ActionResult(ERROR, "lvmlockd daemon is not running!", QUICK)
+        if mode == "tagging" and (text := check_volume_list(machine, group, call.parameters.get("tag") or "pacemaker")):
+            return ActionResult(ARGUMENTS, text, QUICK)
+        return None
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Take ownership of the group or start its lockspace, and activate its volumes."""
+        group = self._validate(call) or self._group(call)
+        if isinstance(group, ActionResult):
+            return group
+        if self._is_active(call):
+            return ActionResult(OK, after=QUICK)
+        group = self._claim_group(call, group)
+        shared = call.parameters.get("activation_mode") == "shared"
+        named = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
+        try:
+            for volume in self._volumes(call, group):
+                lvm.activate(call.sim, call.node, group, volume, shared=shared)
+        except lvm.LvmError:
+            return ActionResult(ERROR, f"{named}: failed to activate.", START)
+        return ActionResult(OK, after=START)
+
+    def _volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
+        return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
+
+    def _claim_group(self, call: AgentCall, group: VolumeGroup) -> VolumeGroup:
+        """Return the group with this machine as its owner, if the access mode has owners."""
+        mode = call.parameters.get("vg_access_mode")
+        changed = group
+        if mode == "system_id":
+            changed = replace(group, system_id=lvm.get_system_id(call.machine), autoactivation=False)
+        elif mode == "tagging":
+            changed = replace(group, tags=group.tags | {call.parameters.get("tag") or "pacemaker"})
+        elif mode == "lvmlockd":
+            lvm.start_locks(call.sim, call.node, group)
+        if changed != group:
+            call.sim.storage = call.sim.storage.with_group(changed)
+        return changed
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Deactivate the volumes; fails if one is in use, or if the group is out of reach or has become another's."""
+        misread = self._validate(call)
+        if misread:
+            return misread
+        if not self._is_active(call):
+            return ActionResult(OK, after=QUICK)
+        name = call.parameters["vgname"]
+        group = next(
+            (candidate for candidate in list_reachable_groups(call.sim, call.node) if candidate.name == name), None
+        )
+        named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
+        if group is None or lvm.is_foreign(call.machine, group):
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
+        try:
+            for volume in self._volumes(call, group):
+                lvm.deactivate(call.sim, call.node, group, volume)
+        except lvm.LvmError:
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
+        self._release_group(call, group)
+        return ActionResult(OK, after=STOP)
+
+    def _release_group(self, call: AgentCall, group: VolumeGroup) -> None:
+        if call.parameters.get("vg_access_mode") == "tagging":
+            tags = group.tags - {call.parameters.get("tag") or "pacemaker"}
+            call.sim.storage = call.sim.storage.with_group(replace(group, tags=tags))
+        elif group.lock_type and not self.is_running(call.machine, {"vgname": group.name}):
+            lvm.start_locks(call.sim, call.node, group, start=False)
+
+    def validate_all(self, call: AgentCall) -> ActionOutcome:
+        """Run the checks of a start."""
+        result = self._validate(call) or self._group(call)
+        return result if isinstance(result, ActionResult) else ActionResult(OK, after=QUICK)

@@ -1,0 +1,127 @@
+"""The LVM and clvm agents, which preceded LVM-activate and lvmlockd."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.agents.storage.lvm_activate import QUICK, START, STOP, check_volume_list
+from hasim.linux.machine import Machine
+from hasim.linux.process import TERM, find_pids, kill, spawn
+from hasim.linux.storage import lvm
+from hasim.linux.storage.device_paths import list_reachable_groups
+from hasim.linux.storage.disks import VolumeGroup
+from hasim.util.fast_replace import replace
+
+CLVMD = "clvmd"
+
+
+def _deactivate(call: AgentCall, group: VolumeGroup) -> bool:
+    """Deactivate the volumes of a group; return False if one is in use."""
+    try:
+        for volume in group.volumes:
+            lvm.deactivate(call.sim, call.node, group, volume)
+    except lvm.LvmError:
+        return False
+    return True
+
+
+@register_agent("ocf:heartbeat:LVM")
+class Lvm(ResourceAgent):
+    """ocf:heartbeat:LVM: a volume group. With `exclusive`, a tag reserves it for one node."""
+
+    fits_any_server = False
+    parameters = ("volgrpname", "exclusive", "tag", "partial_activation")
+    required = ("volgrpname",)
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 30, "stop": 30, "monitor": 30}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether a volume of the group is active."""
+        return lvm.has_active_volumes(machine, parameters.get("volgrpname", ""))
+
+    def _find_group(self, call: AgentCall) -> VolumeGroup | None:
+        groups = list_reachable_groups(call.sim, call.node)
+        return next((group for group in groups if group.name == call.parameters.get("volgrpname")), None)
+
+    def _get_tag(self, call: AgentCall, group: VolumeGroup) -> str:
+        """Return the tag that marks the group as taken, or "" if activation does not use one."""
+        is_tagged = is_true(call.parameters.get("exclusive")) and not group.clustered
+        return (call.parameters.get("tag") or "pacemaker") if is_tagged else ""
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the group is active and, if it is exclusive, has the cluster's tag."""
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        group = self._find_group(call)
+        if group and (tag := self._get_tag(call, group)) and tag not in group.tags:
+            return ActionResult(ERROR, f'WARNING: {group.name} is active without the cluster tag, "{tag}"', QUICK)
+        return ActionResult(OK, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Tag the group if it is exclusive, and activate its volumes."""
+        name, group = call.parameters.get("volgrpname"), self._find_group(call)
+        if not name:
+            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
+        if group is None or lvm.is_foreign(call.machine, group):
+            return ActionResult(ERROR, f"Volume group [{name}] does not exist or contains error!", QUICK)
+        if tag := self._get_tag(call, group):
+            if problem := check_volume_list(call.machine, group, tag):
+                return ActionResult(ERROR, problem, QUICK)
+            call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset({tag})))
+        for volume in () if group.lock_type else group.volumes:
+            if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
+                lvm.activate(call.sim, call.node, group, volume)
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(ERROR, f"LVM: {name} did not activate correctly", START)
+        return ActionResult(OK, after=START)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Deactivate the volumes and remove the tag; fails if a volume is in use."""
+        group = self._find_group(call)
+        if group and not _deactivate(call, group):
+            return ActionResult(ERROR, f"LVM: {group.name} did not stop correctly", STOP)
+        if group and self._get_tag(call, group):
+            call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset()))
+        return ActionResult(OK, after=STOP)
+
+
+@register_agent("ocf:heartbeat:clvm")
+class Clvm(ResourceAgent):
+    """ocf:heartbeat:clvm: the daemon that keeps clustered volume groups active on all nodes."""
+
+    fits_any_server = False
+    parameters = ("with_cmirrord", "daemon_options", "activate_vgs", "exclusive")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the daemon runs."""
+        return bool(machine.processes.find_by_name(CLVMD))
+
+    def _list_groups(self, call: AgentCall) -> list[VolumeGroup]:
+        return [group for group in list_reachable_groups(call.sim, call.node) if group.clustered]
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the daemon is running."""
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the daemon, which needs the lock manager, and activate the clustered groups."""
+        if not find_pids(call.sim, call.node, "dlm_controld"):
+            return ActionResult(ERROR, after=START)
+        if not self.is_running(call.machine, call.parameters):
+            spawn(call.sim, call.node, CLVMD, f"/usr/sbin/{CLVMD}")
+        for group in self._list_groups(call) if is_true(call.parameters.get("activate_vgs", "true")) else ():
+            for volume in group.volumes:
+                lvm.activate(call.sim, call.node, group, volume)
+        return ActionResult(OK, after=START)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Deactivate the clustered groups and stop the daemon; fails if a volume is in use."""
+        if not all(_deactivate(call, group) for group in self._list_groups(call)):
+            return ActionResult(ERROR, after=STOP)
+        for pid in find_pids(call.sim, call.node, CLVMD):
+            kill(call.sim, call.node, pid, TERM)
+        return ActionResult(OK, after=STOP)

@@ -1,0 +1,206 @@
+"""nfsserver, exportfs, nfsnotify: an NFS server that moves with the file system that it exports."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.simple import StateFileAgent
+from hasim.linux.log import syslog
+from hasim.linux.machine import Machine
+from hasim.linux.services import systemd
+from hasim.linux.storage.mount_table import MountEntry, add_mount, find_mount, remove_mount
+from hasim.linux.storage.nfs import SERVER, NfsExport, export, is_serving, list_exports, set_exports, unexport
+
+QUICK, LOOK = 80, 400
+INFO = "/var/lib/nfs"
+"""Where the server keeps its state; the agent puts a directory of the shared file system there."""
+HELPERS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
+
+
+@register_agent("ocf:heartbeat:nfsserver")
+class NfsServer(ResourceAgent):
+    """ocf:heartbeat:nfsserver: the NFS server, which keeps its state on shared storage (nfs_shared_infodir)."""
+
+    fits_any_server = False
+    parameters = (
+        "nfs_init_script", "nfsv4_only", "nfs_no_notify", "nfs_notify_foreground", "nfs_smnotify_retry_time", "nfs_ip",
+        "nfs_shared_infodir", "nfs_server_scope", "rpcpipefs_dir", "nfsd_args",
+    )  # fmt: skip
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 20, "monitor": 20}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the server's unit is active."""
+        return is_serving(machine)
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        if systemd.get_unit_file(call.machine, SERVER) is None:
+            return ActionResult(NOT_INSTALLED, "No init script or systemd unit file detected for nfs server", QUICK)
+        if call.parameters.get("nfs_shared_infodir") and "CRM_meta_clone" in call.request.meta:
+            text = "This RA does not support clone mode when a shared info directory is in use."
+            return ActionResult(NOT_CONFIGURED, text, QUICK)
+        return None
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check the server and the lock daemon."""
+        lacking = self._validate(call)
+        if lacking or not is_serving(call.machine):
+            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
+        if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(HELPERS[0]):
+            return ActionResult(ERROR, "rpc-statd is not running", QUICK)
+        return ActionResult(OK, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Put the shared directory in place and start the units; fails if that directory cannot be made."""
+        lacking = self._validate(call)
+        if lacking or (is_serving(call.machine) and not call.phase):
+            return lacking or ActionResult(OK, after=QUICK)
+        if not call.phase:
+            self._bind(call)
+            set_exports(call.sim, call.node, [])
+            for unit in ("rpcbind.service", *HELPERS, SERVER):
+                systemd.start(call.sim, call.node, unit)
+            return ActionPending("look", LOOK)
+        if systemd.get_state(call.machine, SERVER).active == "failed":
+            return ActionResult(ERROR, "Failed to start NFS server", QUICK)
+        return ActionResult(OK, after=QUICK) if is_serving(call.machine) else ActionPending("look", LOOK)
+
+    def _bind(self, call: AgentCall) -> None:
+        folder = call.parameters.get("nfs_shared_infodir", "").rstrip("/")
+        if folder and find_mount(call.machine, INFO) is None:
+            machine = call.machine.with_file(f"{folder}/rmtab", "", now=call.sim.now)
+            machine = machine.with_file(f"{folder}/v4recovery/.keep", "", now=call.sim.now)
+            call.set_machine(add_mount(machine, MountEntry(folder, INFO, "none", "rw,bind"), call.sim.now))
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the units, and take the shared directory away."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        if not call.phase:
+            for unit in (SERVER, *HELPERS):
+                if call.machine.is_active(unit):
+                    systemd.stop(call.sim, call.node, unit)
+            return ActionPending("look", LOOK)
+        if is_serving(call.machine):
+            return ActionPending("look", LOOK)
+        bound = find_mount(call.machine, INFO)
+        if bound is not None:
+            call.set_machine(remove_mount(call.machine, bound, call.sim.now))
+        return ActionResult(OK, after=QUICK)
+
+
+@register_agent("ocf:heartbeat:exportfs")
+class Exportfs(StateFileAgent):
+    """ocf:heartbeat:exportfs: directories that the NFS server exports to the specified clients."""
+
+    fits_any_server = False
+    parameters = (
+        "clientspec", "options", "directory", "fsid", "unlock_on_stop", "wait_for_leasetime_on_stop", "rmtab_backup",
+    )  # fmt: skip
+    required = ("clientspec", "directory", "fsid")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 120, "monitor": 20}
+
+    def _directories(self, parameters: Mapping[str, str]) -> list[str]:
+        return [directory.rstrip("/") or "/" for directory in parameters.get("directory", "").split()]
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether all directories are exported to the client."""
+        known = {(entry.directory, entry.client) for entry in list_exports(machine)}
+        client = parameters.get("clientspec", "")
+        return bool(known) and all((entry, client) in known for entry in self._directories(parameters))
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        """Run the checks that precede any action; a directory may be missing where it is not exported."""
+        if missing := [name for name in ("directory", "fsid", "clientspec") if name not in call.parameters]:
+            return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", QUICK)
+        missing = [
+            directory for directory in self._directories(call.parameters) if not call.machine.files.is_dir(directory)
+        ]
+        if missing and call.request.operation not in ("stop", "monitor"):
+            return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", QUICK)
+        if call.machine.find_file("/usr/sbin/exportfs") is None:
+            return self._invalid(call, NOT_INSTALLED, "exportfs: required binary not installed")
+        if missing:
+            return self._invalid(call, NOT_INSTALLED, "environment is invalid, resource considered stopped")
+        return None
+
+    def _invalid(self, call: AgentCall, rc: int, reason: str) -> ActionResult:
+        if call.request.operation == "stop":
+            return ActionResult(OK, after=QUICK)
+        if call.request.operation == "monitor":
+            return ActionResult(NOT_RUNNING, after=QUICK) if call.probe else ActionResult(ERROR, reason, QUICK)
+        return ActionResult(rc, reason, QUICK)
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Check that the directories are exported."""
+        up = self._is_up(call) and self.is_running(call.machine, call.parameters)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Export the directories, each with an fsid of its own."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        first = call.parameters["fsid"]
+        for number, directory in enumerate(self._directories(call.parameters)):
+            fsid = str(int(first) + number) if first.isdecimal() else first
+            words = [
+                option
+                for option in call.parameters.get("options", "").split(",")
+                if option and not option.startswith("fsid=")
+            ]
+            options = ",".join((*words, f"fsid={fsid}"))
+            export(call.sim, call.node, NfsExport(directory, call.parameters["clientspec"], options))
+        self._set(call, True)
+        return ActionResult(OK, after=QUICK)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Remove the exports, optionally waiting for the clients' leases to expire."""
+        lacking = self._validate(call)
+        if lacking:
+            return lacking
+        if not call.phase and self._is_up(call) and is_true(call.parameters.get("wait_for_leasetime_on_stop")):
+            return ActionPending("lease", 92_000)
+        for directory in self._directories(call.parameters):
+            unexport(call.sim, call.node, directory, call.parameters["clientspec"])
+        self._set(call, False)
+        return ActionResult(OK, after=QUICK)
+
+
+@register_agent("ocf:heartbeat:nfsnotify")
+class Nfsnotify(StateFileAgent):
+    """ocf:heartbeat:nfsnotify: a request to NFSv3 clients to reclaim their locks, simulated as a log message."""
+
+    fits_any_server = False
+    parameters = ("source_host", "notify_args")
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether it has notified, and the daemon for locks still runs."""
+        return super().is_running(machine, parameters) and machine.is_active(HELPERS[0])
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Fail if the lock daemon has restarted since the clients were notified."""
+        if not self._is_up(call):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        text = "rpc.statd is no longer running, sm-notify needs to re-notify clients"
+        return ActionResult(OK, after=QUICK) if call.machine.is_active(HELPERS[0]) else ActionResult(ERROR, text, QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Send the notices; the daemon for locks has to run."""
+        if not call.machine.is_active(HELPERS[0]):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        if not self._is_up(call):
+            source = call.parameters.get("source_host") or "the default address"
+            syslog(call.sim, call.node, "sm-notify", f"clients are notified with the source {source}")
+            self._set(call, True)
+        return ActionResult(OK, after=QUICK)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Remove the state file."""
+        self._set(call, False)
+        return ActionResult(OK, after=QUICK)

@@ -1,0 +1,72 @@
+"""The class systemd: a unit as a resource. Starting and stopping are jobs of systemd; its state is the truth."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.linux.machine import Machine
+from hasim.linux.services import systemd
+from hasim.linux.services.unitfile import VENDOR
+
+ASK, NEXT_LOOK = 30, 500
+"""Durations in ms: a query of a unit's state; between two checks whether a job has ended."""
+
+
+def resolve_unit(machine: Machine, name: str) -> str:
+    """Return the full name of a resource's unit, following a packaged alias such as ``mysql`` for ``mariadb``."""
+    unit = name if "." in name else f"{name}.service"
+    path = f"{VENDOR}/{unit}"
+    return machine.files.resolve(path).rpartition("/")[2] if machine.files.is_file(path) else unit
+
+
+@register_agent("systemd:*", "service:*")
+class SystemdUnit(ResourceAgent):
+    """A systemd unit, without parameters."""
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the unit is active."""
+        return machine.is_active(resolve_unit(machine, parameters.get("#type", "")))
+
+    def _state(self, call: AgentCall) -> str:
+        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).active
+
+    def _unknown(self, call: AgentCall) -> bool:
+        return systemd.get_unit_file(call.machine, resolve_unit(call.machine, call.request.type)) is None
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Return OK if the unit is active; waits while it is activating or reloading."""
+        if self._unknown(call):
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=ASK)
+        state = self._state(call)
+        if state in ("activating", "reloading") and not self._is_restarting(call):
+            return ActionPending("look", NEXT_LOOK)
+        return ActionResult(OK if state == "active" else NOT_RUNNING, after=ASK)
+
+    def _is_restarting(self, call: AgentCall) -> bool:
+        """Return whether the unit only waits for its RestartSec, before systemd starts it again."""
+        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).sub == "auto-restart"
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Have systemd start the unit, and wait until the job ends."""
+        if self._unknown(call):
+            return ActionResult(NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", ASK)
+        if self._state(call) == "active":
+            return ActionResult(OK, after=ASK)
+        if call.phase:
+            return self._wait_for_job(call, failed=("failed", "inactive"))
+        systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        return ActionPending("look", ASK)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Have systemd stop the unit, and wait until the job ends; OK if the unit does not exist."""
+        if self._unknown(call) or self._state(call) in ("inactive", "failed"):
+            return ActionResult(OK, after=ASK)
+        if call.phase:
+            return self._wait_for_job(call, failed=())
+        systemd.stop(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        return ActionPending("look", ASK)
+
+    def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
+        return ActionResult(ERROR, after=ASK) if self._state(call) in failed else ActionPending("look", NEXT_LOOK)

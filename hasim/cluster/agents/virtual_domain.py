@@ -1,0 +1,122 @@
+"""VirtualDomain: a virtual machine of libvirt, which can move to another node while it runs."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.remote.guest import INSIDE, read_guest_spec
+from hasim.cluster.status.records import DoubleMountRecord
+from hasim.linux.machine import Machine
+from hasim.linux.services import libvirt
+from hasim.linux.services.libvirt import DomainError, find_process, parse_disks, parse_name
+
+QUICK, START, MIGRATION = 150, 2500, 3500
+RESERVE = 5000
+"""Time in ms before the timeout of a stop at which the agent no longer waits for the guest, but switches it off."""
+
+
+@register_agent("ocf:heartbeat:VirtualDomain")
+class VirtualDomain(ResourceAgent):
+    """A virtual machine, with live migration (allow-migrate) and guest nodes (remote-node)."""
+
+    fits_any_server = False
+    parameters = ("config", "hypervisor", "force_stop", "migration_transport")
+    required = ("config",)
+
+    def _xml(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        path = parameters.get("config", "")
+        return machine.files.read(path) if machine.files.is_file(path) else ""
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the domain of the configuration file runs."""
+        return find_process(machine, parse_name(self._xml(machine, parameters))) is not None
+
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        """Return the error for a missing parameter, program or configuration file; a stop without a file is right."""
+        if "config" not in call.parameters:
+            return ActionResult(NOT_CONFIGURED, "config: required parameter not set", QUICK)
+        if call.machine.find_file("/usr/bin/virsh") is None:
+            return self._invalid(call, "virsh: required binary not installed")
+        if not self._xml(call.machine, call.parameters):
+            path = call.parameters["config"]
+            return self._invalid(call, f"Configuration file {path} does not exist or not readable.")
+        if not parse_name(self._xml(call.machine, call.parameters)):
+            return self._invalid(call, "Unable to determine domain name.")
+        return None
+
+    def _invalid(self, call: AgentCall, reason: str) -> ActionResult:
+        if call.request.operation == "stop":
+            return ActionResult(OK, after=QUICK)
+        if call.request.operation == "monitor":
+            return ActionResult(NOT_RUNNING, after=QUICK) if call.probe else ActionResult(ERROR, reason, QUICK)
+        return ActionResult(NOT_INSTALLED, reason, QUICK)
+
+    def _name(self, call: AgentCall) -> str:
+        return parse_name(self._xml(call.machine, call.parameters))
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Ask for the domain's state; a paused one counts as running."""
+        up = find_process(call.machine, self._name(call)) is not None
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Create the domain from its configuration file."""
+        lacking = self._validate(call)
+        if lacking or find_process(call.machine, self._name(call)) is not None:
+            return lacking or ActionResult(OK, after=QUICK)
+        try:
+            guest = read_guest_spec(call.request.meta)
+            inside = {INSIDE: guest} if guest is not None else {}
+            libvirt.start(call.sim, call.node, self._xml(call.machine, call.parameters), inside)
+        except DomainError:
+            return ActionResult(ERROR, f"Failed to start virtual domain {self._name(call)}.", START)
+        self._record_duplicate(call)
+        return ActionResult(OK, after=START)
+
+    def _record_duplicate(self, call: AgentCall) -> None:
+        """Record it if the same virtual machine now runs on two hosts: both write to its disk."""
+        name = self._name(call)
+        others = [
+            node for node, machine in call.sim.machines.items() if node != call.node and find_process(machine, name)
+        ]
+        for other in others:
+            disk = next(iter(parse_disks(self._xml(call.machine, call.parameters))), name)
+            text = f"{disk} was mounted on {other} and {call.node} at the same time, corrupting its data"
+            call.sim.record(DoubleMountRecord(call.sim.time, call.node, text, device=disk, nodes=[other, call.node]))
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Ask the guest to shut down; switch it off if that lasts nearly as long as the timeout, or with force_stop."""
+        lacking, name = self._validate(call), self._name(call)
+        process = find_process(call.machine, name)
+        if lacking or process is None:
+            return lacking or ActionResult(OK, after=QUICK)
+        late = call.elapsed >= call.request.timeout - RESERVE
+        done = call.elapsed >= libvirt.SHUTDOWN and not process.stopped
+        if late or done or is_true(call.parameters.get("force_stop")):
+            libvirt.destroy(call.sim, call.node, name)
+            return ActionResult(OK, after=QUICK)
+        return ActionPending("shutdown", 1000)
+
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
+        """Migrate the running domain; if the target rejects it, it keeps running here."""
+        lacking, name = self._validate(call), self._name(call)
+        target = call.request.meta.get("CRM_meta_migrate_target", "")
+        if lacking:
+            return lacking
+        if find_process(call.machine, name) is None:
+            return ActionResult(ERROR, f"{name}: migrate_to: Not active locally!", QUICK)
+        if not call.phase:
+            return ActionPending("copied", MIGRATION)
+        try:
+            libvirt.migrate(call.sim, call.node, name, target)
+        except DomainError:
+            return ActionResult(ERROR, f"{name}: live migration to {target} failed: 1", QUICK)
+        return ActionResult(OK, after=QUICK)
+
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
+        """Wait until the domain is here."""
+        up = find_process(call.machine, self._name(call)) is not None
+        return self._validate(call) or (ActionResult(OK, after=QUICK) if up else ActionPending("wait", 1000))

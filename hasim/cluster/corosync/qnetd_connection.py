@@ -1,0 +1,112 @@
+"""The daemons corosync-qdevice and corosync-qnetd, and the loss and return of the connection between them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from hasim.cluster.corosync.qdevice import (
+    QDEVICE,
+    QNETD,
+    can_reach_qnetd,
+    get_loss_delay,
+    get_reconnect_delay,
+    gives_vote,
+)
+from hasim.cluster.corosync.totem import find_partitions
+from hasim.cluster.corosync.votequorum import recalculate_quorum
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_state import update_stack
+from hasim.cluster.world import Simulation
+from hasim.linux.events import (
+    MachineOff,
+    NetworkChanged,
+    ProcessEnded,
+    ProcessReady,
+    ProcessStarted,
+)
+from hasim.linux.log import syslog
+from hasim.linux.mutable_world import on
+from hasim.linux.process import find_pids, finish
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+STARTUP = 100
+"""Time in ms from the start of either daemon until it is ready."""
+
+
+@on(ProcessStarted)
+def start_daemon(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Start qnetd, or connect a new corosync-qdevice, which exits if Corosync has no quorum device."""
+    if event.data.name not in (QDEVICE, QNETD):
+        return
+    corosync = sim.stacks[event.node].corosync
+    if event.data.name == QDEVICE and (corosync is None or corosync.conf.device is None):
+        syslog(sim, event.node, QDEVICE, "Can't read quorum.device.model cmap key.", event.data.pid)
+        finish(sim, event.node, event.data.pid, 1)
+        return
+    sim.schedule(STARTUP, ProcessReady(event.data.pid), event.node)
+    check_reachability(sim, is_immediate=event.data.name == QDEVICE)
+
+
+@on(ProcessEnded)
+def close_connections(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Drop the votes at once when a daemon exits and closes its socket. corosync-qdevice exits with Corosync."""
+    if event.data.name in (QDEVICE, QNETD):
+        check_reachability(sim, is_immediate=True)
+    elif event.data.name == "corosync":
+        for pid in find_pids(sim, event.node, QDEVICE):
+            finish(sim, event.node, pid, 1)
+
+
+def check_heartbeats(sim: Simulation, event: ScheduledEvent[Any]) -> None:
+    """Check the connections after a change that the nodes notice only by their heartbeats."""
+    check_reachability(sim)
+
+
+on(NetworkChanged)(check_heartbeats)
+on(MachineOff)(check_heartbeats)
+
+
+def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
+    """Schedule the moment at which each node notices that its arbiter can, or cannot, be reached."""
+    for node in sim.nodes:
+        corosync = sim.stacks[node].corosync
+        if corosync is None or corosync.conf.device is None:
+            continue
+        there = can_reach_qnetd(sim, node)
+        if there != corosync.device:
+            update_stack(sim, node, corosync=replace(corosync, device=there))
+            delay = get_reconnect_delay(corosync.conf.device) if there else get_loss_delay(corosync.conf.device)
+            sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, there=there), node)
+        elif there and not corosync.cast and gives_vote(sim, node, corosync.members, find_partitions(sim)):
+            # The partition that had the votes has gone.
+            delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
+            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, there=True), node)
+
+
+@on(events.MembershipChanged)
+def connect(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Connect a node's quorum device to the arbiter, or disconnect it, when the membership changes."""
+    corosync = sim.stacks[event.node].corosync
+    if (
+        corosync is not None
+        and corosync.conf.device is not None
+        and corosync.device != can_reach_qnetd(sim, event.node)
+    ):
+        update_stack(sim, event.node, corosync=replace(corosync, device=can_reach_qnetd(sim, event.node)))
+
+
+@on(events.QnetdStatusDue)
+def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) -> None:
+    """Add or remove the arbiter's votes, unless the situation has changed again meanwhile."""
+    corosync = sim.stacks[event.node].corosync
+    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.there:
+        return
+    cast = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
+    if cast == corosync.cast:
+        return
+    ids = [corosync.seen[name].node_id for name in corosync.members]
+    new = recalculate_quorum(replace(corosync, cast=cast), corosync.members, ids)
+    update_stack(sim, event.node, corosync=new)
+    turned = new.quorate != corosync.quorate
+    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=turned), event.node)

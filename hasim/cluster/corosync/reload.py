@@ -1,0 +1,89 @@
+"""Reloading of corosync.conf by running Corosync daemons, as requested by ``corosync-cfgtool -R``."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+
+from hasim.cib import Unsupported
+from hasim.cluster.corosync.conf import CorosyncConf
+from hasim.cluster.corosync.qdevice import gives_vote
+from hasim.cluster.corosync.startup import read_files, reject_unsupported
+from hasim.cluster.corosync.totem import find_partitions, is_entry_for, update_membership
+from hasim.cluster.corosync.votequorum import recalculate_quorum
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_log import log_corosync
+from hasim.cluster.daemons.daemon_state import CorosyncState, update_stack
+from hasim.cluster.world import Simulation
+from hasim.util.fast_replace import replace
+
+_RELOADABLE = frozenset({"nodes", "token", "consensus", "warning", "expected", "two_node", "device", "logfile", "tree"})
+"""The fields of `CorosyncConf` that a reload can change."""
+
+
+def reload_configuration(sim: Simulation, node: str) -> None:
+    """Make every member of a node's partition read its own corosync.conf again.
+
+    Parameters
+    ----------
+    sim : Simulation
+        The cluster. Corosync must be running on `node`.
+    node : str
+        The node that requests the reload.
+
+    Raises
+    ------
+    StartupError, ConfError
+        If a file is missing or invalid. No node is changed.
+    Unsupported
+        If a setting other than the node list, votes, quorum device, timeouts or logging has changed.
+    """
+    requester = _get_corosync(sim, node)
+    loaded = {name: _read_changes(sim, name) for name in requester.members if sim.stacks[name].corosync}
+    changed = [name for name, conf in loaded.items() if conf != _get_corosync(sim, name).conf]
+    for name, conf in loaded.items():
+        log_corosync(sim, name, "CFG", f"Config reload requested by node {requester.node_id}")
+        if name in changed:
+            update_stack(sim, name, corosync=_with_conf(sim, name, conf))
+    if not changed:
+        return
+    expected = max(conf.votes for conf in loaded.values())
+    for name in loaded:
+        old = _get_corosync(sim, name)
+        cast = gives_vote(sim, name, old.members, find_partitions(sim))
+        ids = [old.seen[member].node_id for member in old.members]
+        new = recalculate_quorum(replace(old, expected=expected, cast=cast), old.members, ids)
+        update_stack(sim, name, corosync=new)
+        sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)
+    update_membership(sim)
+
+
+def _get_corosync(sim: Simulation, node: str) -> CorosyncState:
+    corosync = sim.stacks[node].corosync
+    assert corosync is not None, f"no Corosync on {node}"
+    return corosync
+
+
+def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
+    """Return a node's Corosync with a new configuration, without the former members that it no longer lists."""
+    corosync = _get_corosync(sim, node)
+    seen = {
+        name: peer
+        for name, peer in corosync.seen.items()
+        if peer.joined or not conf.nodes or any(is_entry_for(sim, node, entry, name) for entry in conf.nodes)
+    }
+    return replace(corosync, conf=conf, seen=seen)
+
+
+def _read_changes(sim: Simulation, node: str) -> CorosyncConf:
+    """Return the configuration that a node uses after the reload."""
+    reject_unsupported(sim, node)
+    corosync = _get_corosync(sim, node)
+    old, new = corosync.conf, read_files(sim, node, corosync.pid).conf
+    if new.cluster_name != old.cluster_name:  # Corosync keeps the name, and its multicast group, until it restarts.
+        new = replace(new, cluster_name=old.cluster_name, group=old.group)
+    changed = {field.name for field in fields(old) if getattr(old, field.name) != getattr(new, field.name)}
+    if len({conf.tree.first("quorum").keys.get("wait_for_all") for conf in (old, new)}) == 1:
+        changed.discard("wait_for_all")  # It only followed two_node.
+    if fixed := sorted(changed - _RELOADABLE):
+        raise Unsupported(f"changing {', '.join(fixed)} in corosync.conf on {node} without a restart of Corosync")
+    return new

@@ -1,0 +1,131 @@
+"""Counts the votes of a partition and decides whether it has quorum, as votequorum(5) describes it.
+
+The functions are pure: they take a `CorosyncState` and return a changed one or a
+fact about it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from hasim.cluster.corosync.conf import CorosyncConf
+from hasim.cluster.daemons.daemon_state import CorosyncState
+from hasim.util.fast_replace import replace
+
+
+def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:
+    """Return the votes of these members according to this node's nodelist; a node that is not in it has one vote."""
+    votes: dict[str | int, int] = {}
+    for entry in corosync.conf.nodes:
+        votes[entry.name or entry.address] = entry.votes
+        votes[entry.node_id] = entry.votes
+    return sum(votes.get(number, votes.get(name, 1)) for name, number in zip(members, ids, strict=True))
+
+
+def recalculate_quorum(
+    corosync: CorosyncState, members: tuple[str, ...], ids: Sequence[int], *, orderly: bool = False
+) -> CorosyncState:
+    """Return the Corosync with new members, and with its votes and quorum calculated again.
+
+    ``orderly`` means that the missing members announced their leave; with allow_downscale, this lowers the expected
+    votes.
+    """
+    conf = corosync.conf
+    total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.cast else 0)
+    if not conf.provider or not conf.votes:
+        return replace(corosync, members=members, total=total, quorate=False)
+    expected = max(corosync.expected or conf.votes, total)
+    if conf.allow_downscale and orderly and corosync.quorate and len(members) < len(corosync.members):
+        expected = max(total, expected - (corosync.total - total))
+    quorum = 1 if conf.two_node and len(members) <= 2 else max(expected // 2 + 1, (total + 2) // 2)
+    waiting = corosync.waiting and total != expected
+    by_votes = total >= quorum and not waiting
+    quorate = by_votes or (has_tie_breaker(conf) and not waiting and _wins_tie(corosync, ids, total, expected))
+    return replace(
+        corosync,
+        members=members,
+        total=total,
+        expected=expected,
+        highest=expected,
+        quorum=quorum,
+        two_node=conf.two_node,
+        waiting=conf.wait_for_all and not quorate,
+        quorate=quorate,
+        majority=tuple(ids) if by_votes else corosync.majority,
+    )
+
+
+def adopt_expected_votes(corosync: CorosyncState, quorate: CorosyncState) -> CorosyncState:
+    """Give a new node the expected votes of a member of a quorate partition; it need not wait for all nodes either."""
+    if corosync.quorate or not corosync.conf.votes:
+        return corosync
+    return replace(corosync, expected=quorate.expected, waiting=False)
+
+
+def count_device_votes(corosync: CorosyncState) -> int:
+    """Return the number of votes that the quorum device can give; 0 without one."""
+    return corosync.conf.device.votes if corosync.conf.device else 0
+
+
+def has_tie_breaker(conf: CorosyncConf) -> bool:
+    """Return whether auto_tie_breaker has an effect: with an odd number of votes, only together with wait_for_all."""
+    return conf.auto_tie_breaker and (conf.wait_for_all or conf.votes % 2 == 0)
+
+
+def _wins_tie(corosync: CorosyncState, ids: Sequence[int], total: int, expected: int) -> bool:
+    """Return whether the partition has exactly half of the votes and contains the node that breaks the tie.
+
+    That node is chosen among those that last had quorum together: the lowest or highest id, or the first of a
+    configured list.
+    """
+    if 2 * total != expected or not corosync.majority:
+        return False
+    wanted = corosync.conf.auto_tie_breaker_node
+    if wanted == "highest":
+        return max(corosync.majority) in ids
+    if wanted == "lowest":
+        return min(corosync.majority) in ids
+    listed = (int(node_id) for node_id in wanted.split() if node_id.isdecimal())
+    return next((node_id for node_id in listed if node_id in corosync.majority), 0) in ids
+
+
+def can_lower_expected_votes(corosync: CorosyncState) -> bool:
+    """Return whether last_man_standing may lower the expected votes to the present ones.
+
+    All nodes must have one vote each. From 2 votes to 1 it is only possible with auto_tie_breaker.
+    """
+    conf = corosync.conf
+    smaller = corosync.total < corosync.expected
+    alike = all(node.votes == 1 for node in conf.nodes)
+    enough = corosync.total > 1 or conf.auto_tie_breaker
+    return conf.last_man_standing and alike and corosync.quorate and smaller and enough
+
+
+def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
+    """Lower the expected votes to those of the current members, after the last_man_standing window."""
+    ids = [corosync.seen[name].node_id for name in corosync.members]
+    lowered = replace(corosync, expected=corosync.total, highest=corosync.total, majority=tuple(ids))
+    return recalculate_quorum(lowered, corosync.members, ids)
+
+
+def can_set_expected_votes(corosync: CorosyncState, votes: int) -> bool:
+    """Return whether an administrator may set the expected votes to this number.
+
+    It must not be lower than the current votes, nor so high that the partition would lose its quorum.
+    """
+    return votes >= corosync.total >= votes // 2 + 1
+
+
+def list_flags(corosync: CorosyncState) -> list[str]:
+    """Return the words of corosync-quorumtool's Flags line, in its order."""
+    conf = corosync.conf
+    choice = {
+        "2Node": corosync.two_node,
+        "Quorate": corosync.quorate,
+        "WaitForAll": conf.wait_for_all,
+        "LastManStanding": conf.last_man_standing,
+        "AutoTieBreaker": has_tie_breaker(conf),
+        "AllowDownscale": conf.allow_downscale,
+        "Qdevice": conf.device is not None,
+    }
+    return [word for word, is_set in choice.items() if is_set]

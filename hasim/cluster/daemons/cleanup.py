@@ -1,0 +1,109 @@
+"""Requests from tools to controllers: delete a history, record a failure, probe everything again."""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons import events, executor
+from hasim.cluster.daemons.backlog import requires
+from hasim.cluster.daemons.cibstore import get_cib, update_configuration
+from hasim.cluster.daemons.controller import list_controllers
+from hasim.cluster.daemons.daemon_state import OperationRequest, get_controller, list_peers, update_stack
+from hasim.cluster.daemons.election import put_property
+from hasim.cluster.daemons.executor import COMPLETE, OperationResult
+from hasim.cluster.daemons.operation_history import drop_history, drop_recorded_history, get_history
+from hasim.cluster.remote.router_node import find_router_node
+from hasim.cluster.status.records import CleanupRecord
+from hasim.cluster.world import Simulation
+from hasim.core.scheduler.transition import PrimitiveReference
+from hasim.linux.mutable_world import on
+from hasim.linux.world import ScheduledEvent
+
+REPLY = 40
+"""Time in ms from a request to the controller's reply."""
+
+
+def request_delete(sim: Simulation, asker: str, resource: str, node: str) -> None:
+    """Ask a node's controller to delete a resource's history; it sends one reply."""
+    sim.schedule(REPLY // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
+
+
+@on(events.HistoryDeletionRequested)
+@requires("controld", "corosync", "based")
+def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletionRequested]) -> None:
+    """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again.
+
+    The history of an offline node is deleted from the CIB only, which ends a shutdown lock.
+    """
+    node, resource = event.node, event.data.resource
+    host = find_router_node(sim, node)
+    is_online = host in list_peers(sim, event.data.asker) and sim.stacks[host].controller is not None
+    host = host if is_online else event.data.asker
+    if sim.stacks[host].controller is not None and sim.stacks[host].cib is not None:
+        if is_online:
+            executor.unregister(sim, node, resource)
+            drop_history(sim, node, resource)
+        else:
+            drop_recorded_history(sim, host, node, resource)
+        sim.imported_status = sim.imported_status.without(node, resource)
+        sim.record(CleanupRecord(sim.time, node, f"{resource} was cleaned up on {node}", resource=resource))
+        cib = get_cib(sim, host)
+        section = put_property(cib.crm_config, "last-lrm-refresh", str(int(sim.now)))
+        if section is not cib.crm_config:
+            update_configuration(sim, host, cib.with_section(section), "crmd", "hacluster")
+        else:
+            sim.emit(events.StatusChanged(), host)
+    sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
+
+
+@on(events.ControllerReplied)
+def on_reply(sim: Simulation, event: ScheduledEvent[events.ControllerReplied]) -> None:
+    """Count a reply that has arrived at the node of the tool."""
+    update_stack(sim, event.node, replies=sim.stacks[event.node].replies + 1)
+
+
+def request_failure(sim: Simulation, asker: str, reference: PrimitiveReference, node: str) -> None:
+    """Ask a node's controller to record a failed ``asyncmon`` operation of a resource."""
+    sim.schedule(REPLY // 2, events.ResourceFailureRequested(reference=reference, asker=asker), node)
+
+
+@on(events.ResourceFailureRequested)
+@requires("controld", "corosync", "based")
+def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailureRequested]) -> None:
+    """Make the controller handle a failed operation that never ran."""
+    node, reference = event.node, event.data.reference
+    host = find_router_node(sim, node)
+    controller = sim.stacks[host].controller if host else None
+    if controller is not None:
+        key = f"0:-1:0:{controller.uuid}"
+        request = OperationRequest(
+            reference.id, reference.agent_class, reference.provider, reference.type, "asyncmon", 0, 0, key, 0
+        )
+        outcome = OperationResult(request, 1, COMPLETE, "Simulated failure", sim.time, 0)
+        sim.emit(events.OperationCompleted(result=outcome), node)
+    sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
+
+
+def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
+    """Ask the controllers of one node, or of the whole partition, to delete all histories.
+
+    The asker gets one reply only: from its own controller, or else from the first.
+    """
+    served = [name for host in list_controllers(sim, asker) for name in (host, *get_controller(sim, host).connections)]
+    chosen = [name for name in served if node in (None, name)]
+    first = asker if asker in chosen else next(iter(chosen), "")
+    for name in chosen:
+        sim.schedule(REPLY // 2, events.ReprobeRequested(asker=asker if name == first else ""), name)
+
+
+@on(events.ReprobeRequested)
+@requires("controld", "corosync", "based")
+def delete_all_histories(sim: Simulation, event: ScheduledEvent[events.ReprobeRequested]) -> None:
+    """Delete the histories of all resources on a node."""
+    node, host = event.node, find_router_node(sim, event.node)
+    if host and sim.stacks[host].controller is not None:
+        for resource in list(get_history(sim, node)):
+            executor.unregister(sim, node, resource)
+            drop_history(sim, node, resource)
+            sim.imported_status = sim.imported_status.without(node, resource)
+        sim.emit(events.StatusChanged(), host)
+    if event.data.asker:
+        sim.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)

@@ -1,0 +1,63 @@
+"""Writes the log messages of the cluster's daemons, in the format of each dialect."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from hasim.linux.log import append_log, syslog
+from hasim.linux.time_formats import MONTHS, to_local_time
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+
+PACEMAKER_LOG = "/var/log/pacemaker/pacemaker.log"
+
+
+class LogMessage(NamedTuple):
+    """A message of a Pacemaker daemon, with the name of the function that writes it."""
+
+    function: str
+    text: str
+    severity: str = "notice"
+
+
+def _format_timestamp(sim: Simulation, milliseconds: bool = False) -> str:
+    moment = to_local_time(sim.now, sim.timezone)
+    text = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S}"
+    return f"{text}.{sim.time % 1000:03d}" if milliseconds else text
+
+
+def log_corosync(sim: Simulation, node: str, subsystem: str, text: str, severity: str = "notice") -> None:
+    """Write a line into corosync's own log file and, unless its configuration forbids it, to syslog."""
+    corosync = sim.stacks[node].corosync
+    if corosync is None or not sim.logs:
+        return
+    old = sim.dialect.has_corosync_2
+    sender = f"corosync{severity:<6}" if old else f"corosync {severity:<7}"
+    line = f"{_format_timestamp(sim)} [{corosync.pid}] {node} {sender} [{subsystem:<6}] {text}"
+    if corosync.conf.logfile:
+        append_log(sim, node, corosync.conf.logfile, line)
+    if corosync.conf.tree.first("logging").keys.get("to_syslog", "yes") == "yes":
+        syslog(sim, node, "corosync", f"[{subsystem:<6}] {text}", corosync.pid)
+
+
+def log_pacemaker(
+    sim: Simulation, node: str, daemon: str, pid: int, function: str, text: str, severity: str = "notice"
+) -> None:
+    """Write a log line of a Pacemaker daemon: to corosync's log file in dialect 1.1, else to pacemaker.log."""
+    if not sim.logs:
+        return
+    if sim.dialect.logs_with_corosync:
+        line = f"{_format_timestamp(sim)} [{pid}] {node} {daemon:>10}: {severity:>8}: {function}:\t{text}"
+        if logfile := _get_corosync_logfile(sim, node):
+            append_log(sim, node, logfile, line)
+    else:
+        line = f"{_format_timestamp(sim, True)} {node} {daemon:<20}[{pid}] ({function}) \t{severity}: {text}"
+        append_log(sim, node, PACEMAKER_LOG, line)
+    if severity != "info":
+        syslog(sim, node, daemon, f" {severity}: {text}", pid)
+
+
+def _get_corosync_logfile(sim: Simulation, node: str) -> str:
+    corosync = sim.stacks[node].corosync
+    return corosync.conf.logfile if corosync else "/var/log/cluster/corosync.log"

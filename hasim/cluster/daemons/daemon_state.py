@@ -1,0 +1,373 @@
+"""The immutable in-memory state of the cluster daemons on one node.
+
+A daemon's state exists only while its process is alive. Use :func:`update_stack` to change it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from hasim.cib import Cib, Element
+from hasim.core.scheduler.transition import GraphAction, Transition
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.cluster.corosync.conf import CorosyncConf
+    from hasim.cluster.fencing.state import FencerState
+    from hasim.cluster.sbd.state import SbdDaemon
+    from hasim.cluster.world import Simulation
+    from hasim.linux.mutable_world import Handler
+    from hasim.linux.world import ScheduledEvent
+
+
+@dataclass(frozen=True, slots=True)
+class KnownPeer:
+    """A node that Corosync has seen: whether it is a member, how often it has joined, and when (ms) it last did."""
+
+    name: str
+    node_id: int
+    joined: bool
+    join_count: int = 1
+    joined_at: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class CorosyncState:
+    """A running Corosync; ``members`` are machine names in the order of their node ids.
+
+    ``ring`` is (lowest node id, sequence number); ``expected`` and ``highest`` are votequorum's expected and highest
+    expected votes; ``waiting`` means that wait_for_all still prevents quorum. ``majority`` has the node ids of the last
+    membership that had quorum by votes. ``device`` means that the quorum device is connected to its arbiter, ``cast``
+    that this node has the device's votes.
+    """
+
+    pid: int
+    conf: CorosyncConf
+    node_id: int
+    key: str = ""
+    bound: str = ""
+    """The local address that it sends from."""
+    ring: tuple[int, int] = (0, 0)
+    members: tuple[str, ...] = ()
+    seen: Mapping[str, KnownPeer] = field(default_factory=dict)
+    expected: int = 0
+    highest: int = 0
+    total: int = 0
+    quorum: int = 0
+    quorate: bool = False
+    waiting: bool = False
+    two_node: bool = False
+    watchdog: bool = False
+    shrink: int = 0
+    majority: tuple[int, ...] = ()
+    device: bool = False
+    cast: bool = False
+    dead: frozenset[tuple[str, int]] = frozenset()
+    """The links, by node and number, that were found to be down; only kept if there is more than one to a node."""
+
+
+@dataclass(frozen=True, slots=True)
+class PacemakerdState:
+    """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` means that it has a running Corosync.
+
+    ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
+    ``failed_checks`` counts consecutive failed liveness checks by role. ``fatal`` means that it is stopping because a
+    daemon had a fatal error.
+    """
+
+    pid: int
+    children: Mapping[str, int] = field(default_factory=dict)
+    connected: bool = False
+    stopping: bool = False
+    fail_fast: bool = False
+    respawns: Mapping[str, int] = field(default_factory=dict)
+    columns: tuple[int, int, int] = (0, 5, 5)
+    failed_checks: Mapping[str, int] = field(default_factory=dict)
+    fatal: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class OperationRequest:
+    """An operation that an executor is to run.
+
+    ``parameters`` are the agent's (names as in its metadata), ``meta`` the ``CRM_meta_...`` attributes. ``interval``
+    and ``timeout`` are in ms; ``key`` is the transition key, ``target`` the expected exit status.
+    ``lock_time`` is the start (epoch seconds) of the resource's shutdown lock, or empty.
+    """
+
+    resource: str
+    agent_class: str
+    provider: str
+    type: str
+    operation: str
+    interval: int
+    timeout: int
+    key: str
+    target: int
+    parameters: Mapping[str, str] = field(default_factory=dict)
+    meta: Mapping[str, str] = field(default_factory=dict)
+    call: int = 0
+    lock_time: str = ""
+
+    @property
+    def name(self) -> str:
+        """The operation's key, such as ``httpd_monitor_10000``."""
+        return f"{self.resource}_{self.operation}_{self.interval}"
+
+
+@dataclass(frozen=True, slots=True)
+class InFlightOperation:
+    """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event.
+
+    ``progress`` and ``note`` are those of its agent's latest `ActionPending`, ``is_volatile`` that of its result.
+    """
+
+    request: OperationRequest
+    begun: int
+    event: int
+    phase: str = ""
+    repeat: bool = False
+    progress: object = None
+    note: str = ""
+    is_volatile: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class RecurringMonitor:
+    """A recurring operation, its last result and when that run began (ms); ``event`` is the number of its next run."""
+
+    request: OperationRequest
+    event: int = 0
+    rc: int = -1
+    status: int = 0
+    reason: str = ""
+    ran: int = -1
+
+
+@dataclass(frozen=True, slots=True)
+class ExecutorState:
+    """The local executor: ``in_flight`` has the operation in progress of each resource, ``queue`` those that wait.
+
+    ``devices`` are the fence devices that were started on this node.
+    """
+
+    pid: int
+    next_call: int = 2
+    in_flight: Mapping[str, InFlightOperation] = field(default_factory=dict)
+    queue: tuple[OperationRequest, ...] = ()
+    recurring: Mapping[str, RecurringMonitor] = field(default_factory=dict)
+    devices: frozenset[str] = frozenset()
+    alerts: int = 0
+    """How many alerts it has run."""
+
+
+@dataclass(frozen=True, slots=True)
+class RemotedState:
+    """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
+
+    ``leaving`` means that it was asked to end, and waits until the cluster has stopped everything on its node.
+    """
+
+    pid: int
+    port: int
+    client: str = ""
+    leaving: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteConnection:
+    """A controller's connection to a Pacemaker Remote node.
+
+    ``broken`` means that the other end has closed it. ``awaited`` means that another controller is to take it over,
+    ``taken`` that this has happened.
+    """
+
+    broken: bool = False
+    awaited: bool = False
+    taken: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class TransientAttribute:
+    """A transient attribute in the attribute daemon: its dampening in ms and its values by node."""
+
+    delay: int = 0
+    values: Mapping[str, str] = field(default_factory=dict)
+    timer: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class AttrdState:
+    """The attribute daemon of one node; ``writer`` means that it was elected to write the values to the CIB."""
+
+    pid: int
+    writer: bool = False
+    attributes: Mapping[str, TransientAttribute] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class ActiveTransition:
+    """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
+
+    ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
+    synapses to check next, ``pending`` the actions in progress. ``last`` means that the DC itself leaves after the
+    transition, ``look`` is the time (ms) of the next planned check.
+    """
+
+    number: int
+    graph: Transition
+    source: str
+    followers: Mapping[int, tuple[int, ...]] = field(default_factory=dict)
+    open: frozenset[int] = frozenset()
+    fired: frozenset[int] = frozenset()
+    pending: frozenset[int] = frozenset()
+    confirmed: frozenset[int] = frozenset()
+    failed: frozenset[int] = frozenset()
+    aborted: str = ""
+    last: bool = False
+    look: int | None = None
+
+    def in_flight(self) -> list[GraphAction]:
+        """Return the actions that were started and are not confirmed yet."""
+        return [self.graph.actions[number] for number in sorted(self.pending)]
+
+
+def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
+    """Return a transition before its first action."""
+    followers: dict[int, list[int]] = {}
+    for place, synapse in enumerate(graph.synapses):
+        for number_before in synapse.inputs:
+            followers.setdefault(number_before, []).append(place)
+    frozen = {action_id: tuple(places) for action_id, places in followers.items()}
+    return ActiveTransition(number, graph, source, frozen, frozenset(range(len(graph.synapses))))
+
+
+@dataclass(frozen=True, slots=True)
+class ControllerState:
+    """A running controller; ``state`` is a state of Pacemaker's state machine, ``dc`` its DC ("" if it has none).
+
+    ``history`` has the results of operations on this node, as lrm_resource elements by resource. ``expects`` has the
+    nodes that the controller knows to be expected members: each DC that it has had and, as DC, all that have joined.
+    ``lost`` has the nodes that it has seen leave the membership. ``connections`` has those to Pacemaker Remote nodes,
+    by their names. ``had_quorum`` means that it has been in a partition with quorum. ``waiting_for`` is the role
+    of a frozen daemon that blocks it, and ``request_timer`` the number of that request's timeout (0 once it is over).
+
+    The fields from ``run`` on are used on the DC only. ``transitions`` counts the transitions, ``due`` is the number of
+    the pending event that runs the scheduler. ``banned`` has each (resource, node) whose failures have reached the
+    migration threshold. ``fencing`` maps fencing operations to the transition and action that wait for them,
+    ``fence_failures`` counts failures by target. ``to_clean``, which all controllers have, are nodes that were fenced
+    while there was no DC to record it.
+    """
+
+    pid: int
+    started: int
+    uuid: str
+    state: str = "S_STARTING"
+    dc: str = ""
+    joined: bool = False
+    timer: int = 0
+    stopping: bool = False
+    history: Mapping[str, Element] = field(default_factory=dict)
+    updates: int = 10
+    expects: frozenset[str] = frozenset()
+    lost: frozenset[str] = frozenset()
+    connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
+    escalated: bool = False
+    """Whether it exits without the DC's permission, which the DC treats as a failure."""
+    action_limit: int = 0
+    """The node-action-limit that the controller has announced; below 1 for the default."""
+    stop_parameters: Mapping[tuple[str, str], Mapping[str, str]] = field(default_factory=dict)
+    """By node and resource, the parameters of the last successful start, reload or monitor."""
+    had_quorum: bool = False
+    waiting_for: str = ""
+    request_timer: int = 0
+
+    run: ActiveTransition | None = None
+    transitions: int = 0
+    due: int = 0
+    recheck: int = 0
+    banned: frozenset[tuple[str, str]] = frozenset()
+    fencing: Mapping[str, tuple[int, int]] = field(default_factory=dict)
+    fence_failures: Mapping[str, int] = field(default_factory=dict)
+    to_clean: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class NodeDaemonStates:
+    """All cluster software of one node.
+
+    ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by series (``pe-input``,
+    ``pe-warn``, ``pe-error``) and number; both survive a reboot. A Pacemaker Remote node has nothing but ``remoted``
+    and its ``executor``.
+    """
+
+    corosync: CorosyncState | None = None
+    launcher: PacemakerdState | None = None
+    cib: Cib | None = None
+    executor: ExecutorState | None = None
+    attributes: AttrdState | None = None
+    controller: ControllerState | None = None
+    fencer: FencerState | None = None
+    remoted: RemotedState | None = None
+    sbd: SbdDaemon | None = None
+    disk: Cib | None = None
+    inputs: Mapping[str, tuple[Cib, ...]] = field(default_factory=dict)
+    ring_sequence: int = 0
+    replies: int = 0
+    frozen: frozenset[str] = frozenset()
+    """The roles of the daemons that were stopped by SIGSTOP."""
+    backlog: tuple[tuple[Handler[Any], ScheduledEvent[Any]], ...] = ()
+    """The events that wait for a frozen daemon, with their handlers; see :mod:`hasim.cluster.daemons.backlog`."""
+
+
+def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
+    """Return the resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
+    devices = stack.executor.devices if stack.executor is not None else frozenset()
+    connections = stack.controller.connections if stack.controller is not None else {}
+    return devices | {name for name, connection in connections.items() if not connection.taken}
+
+
+def update_stack(sim: Simulation, node: str, **changes: Any) -> None:
+    """Replace fields of a node's stack."""
+    sim.stacks[node] = replace(sim.stacks[node], **changes)
+
+
+def get_corosync(sim: Simulation, node: str) -> CorosyncState:
+    """Return the running Corosync of a node; there must be one."""
+    corosync = sim.stacks[node].corosync
+    assert corosync is not None, f"no corosync on {node}"
+    return corosync
+
+
+def get_controller(sim: Simulation, node: str) -> ControllerState:
+    """Return the running controller of a node; there must be one."""
+    controller = sim.stacks[node].controller
+    assert controller is not None, f"no controller on {node}"
+    return controller
+
+
+def set_controller(sim: Simulation, node: str, **changes: Any) -> None:
+    """Replace fields of a node's controller, if it has one."""
+    old = sim.stacks[node].controller
+    if old is not None:
+        update_stack(sim, node, controller=replace(old, **changes))
+
+
+def set_corosync(sim: Simulation, node: str, **changes: Any) -> None:
+    """Replace fields of a node's Corosync, if it has one."""
+    old = sim.stacks[node].corosync
+    if old is not None:
+        update_stack(sim, node, corosync=replace(old, **changes))
+
+
+def list_peers(sim: Simulation, node: str) -> list[str]:
+    """Return the members of the node's partition according to its Corosync, itself included; [] without Corosync.
+
+    A node whose Corosync is frozen reaches only itself.
+    """
+    stack = sim.stacks[node]
+    if stack.corosync is None:
+        return []
+    return [node] if "corosync" in stack.frozen else list(stack.corosync.members)

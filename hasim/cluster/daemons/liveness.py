@@ -1,0 +1,74 @@
+"""pacemakerd's liveness check, which kills a daemon that does not answer (since Pacemaker 2.1.3).
+
+pacemakerd checks one daemon per second, in turn, and kills one that has failed five checks in a row. That takes 30 to
+36 seconds for a single daemon. The checks are simulated only while a daemon is frozen. Corresponds to
+`check_next_subdaemon` in daemons/pacemakerd/pcmkd_subdaemons.c.
+"""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_state import update_stack
+from hasim.cluster.daemons.pacemakerd import ROLES, daemon_name, get_child_pid, log
+from hasim.cluster.world import Simulation
+from hasim.linux.mutable_world import on
+from hasim.linux.process import KILL, kill
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+INTERVAL, TIMEOUT = 1000, 2000
+"""Time in ms between two checks, and until a check without an answer fails."""
+MAX_ATTEMPTS = 5
+
+
+def start_liveness_checks(sim: Simulation, node: str) -> None:
+    """Schedule the next check of the rotation that began when pacemakerd started, unless one is scheduled."""
+    launcher = sim.stacks[node].launcher
+    process = sim.machines[node].find_process(launcher.pid) if launcher else None
+    if launcher is None or process is None or sim.stacks[node].frozen.isdisjoint(ROLES):
+        return
+    if not any(e.node == node and e.data.pid == launcher.pid for e in sim.list_pending(events.LivenessCheckDue)):
+        turn, elapsed = divmod(sim.time - process.started, INTERVAL)
+        sim.schedule(INTERVAL - elapsed, events.LivenessCheckDue(launcher.pid, turn, is_overdue=False), node)
+
+
+@on(events.PacemakerdReady)
+def on_ready(sim: Simulation, event: ScheduledEvent[events.PacemakerdReady]) -> None:
+    """Check the frozen daemons that a new pacemakerd has adopted."""
+    start_liveness_checks(sim, event.node)
+
+
+@on(events.LivenessCheckDue)
+def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]) -> None:
+    """Check the daemon whose turn it is, or conclude a check that has timed out."""
+    node, check, stack = event.node, event.data, sim.stacks[event.node]
+    if stack.launcher is None or stack.launcher.pid != check.pid:
+        return
+    role = ROLES[check.turn % len(ROLES)]
+    if role in stack.frozen and not check.is_overdue:
+        sim.schedule(TIMEOUT, check._replace(is_overdue=True), node)
+        return
+    failures = {name: count for name, count in stack.launcher.failed_checks.items() if name in stack.frozen}
+    if role in stack.frozen:
+        failures[role] = failures.get(role, 0) + 1
+    update_stack(sim, node, launcher=replace(stack.launcher, failed_checks=failures))
+    if role in stack.frozen:
+        _handle_failed_check(sim, node, role, failures[role])
+    if failures or not sim.stacks[node].frozen.isdisjoint(ROLES):
+        following = events.LivenessCheckDue(check.pid, check.turn + 1, is_overdue=False)
+        sim.schedule(0 if check.is_overdue else INTERVAL, following, node)
+
+
+def _handle_failed_check(sim: Simulation, node: str, role: str, count: int) -> None:
+    pid, is_last = get_child_pid(sim, node, role), count >= MAX_ATTEMPTS
+    name = f"{daemon_name(sim.dialect, role)}[{pid}]"
+    if sim.dialect.has_revised_log_messages:
+        text = f"Subdaemon {name} is unresponsive to IPC after {count} attempt{'s' if count > 1 else ''}"
+        end, severity = (" and will now be killed", "crit") if is_last else (" (will recheck later)", "notice")
+    else:
+        text = f"{name} is unresponsive to ipc after {count} tries"
+        killed = " but we found the pid so have it killed that we can restart"
+        end, severity = (killed, "error") if is_last else ("", "notice")
+    log(sim, node, text + end, severity, "check_next_subdaemon")
+    if is_last and pid:
+        kill(sim, node, pid, KILL)

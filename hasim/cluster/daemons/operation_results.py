@@ -1,0 +1,150 @@
+"""How the DC evaluates the results of operations: confirmed actions, failures, fail counts."""
+
+from __future__ import annotations
+
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.daemons import attributes, events
+from hasim.cluster.daemons.attributes import FAIL_COUNT, LAST_FAILURE
+from hasim.cluster.daemons.backlog import defer, is_frozen, requires
+from hasim.cluster.daemons.blocked_requests import wait_for_attrd
+from hasim.cluster.daemons.controller import find_dc, get_cluster_option, is_dc, list_event_dc, log
+from hasim.cluster.daemons.daemon_state import OperationRequest, get_controller
+from hasim.cluster.daemons.executor import OperationResult
+from hasim.cluster.daemons.operation_history import describe_rc, is_failure
+from hasim.cluster.daemons.transition_engine import abort, confirm, schedule_recheck
+from hasim.cluster.remote.router_node import find_router_node
+from hasim.cluster.status.records import KillRecord
+from hasim.cluster.world import Simulation
+from hasim.linux.events import ProcessEnded
+from hasim.linux.mutable_world import on
+from hasim.linux.process import KILL
+from hasim.linux.services.httpd import PROCESS_NAMES
+from hasim.linux.world import ScheduledEvent
+
+COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
+"""Operations whose failures add one to the fail count, besides recurring ones."""
+
+
+@on(events.OperationResultRecorded)
+@requires("controld", "based", nodes=list_event_dc)
+def process_result(sim: Simulation, event: ScheduledEvent[events.OperationResultRecorded]) -> None:
+    """Evaluate a result that has been written to the CIB."""
+    node, outcome = event.node, event.data.result
+    dc = find_dc(sim, event.data.host or find_router_node(sim, node))
+    if not dc:
+        return
+    request = outcome.request
+    if is_frozen(sim, dc, "attrd") and is_failure(outcome) and _change(sim, dc, request):
+        wait_for_attrd(sim, dc)
+        defer(sim, process_result, event)
+        return
+    action, transition, _, uuid = request.key.split(":", 3)
+    controller = get_controller(sim, dc)
+    run = controller.run
+    current = run is not None and uuid == controller.uuid and int(transition) == run.number
+    if current and outcome.repeat:
+        # The DC ignores further results of a confirmed action until its transition ends (`process_graph_event`), so
+        # there is no fail count, and only the next run of the scheduler sees the change.
+        if not controller.recheck:
+            schedule_recheck(sim, dc)
+        return
+    current = current and run is not None and int(action) not in run.confirmed
+    bad = is_failure(outcome)
+    ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
+    if bad:
+        _log_unexpected(sim, dc, node, outcome, "" if current else "arrived after initial scheduling")
+        count_failure(sim, dc, node, request, noted_only=ignored)
+    if current and bad and not ignored:
+        abort(sim, dc, "Event failed")
+        confirm(sim, dc, int(transition), int(action), failed=True)
+    elif current:
+        confirm(sim, dc, int(transition), int(action))
+    else:
+        abort(sim, dc, "Change in recurring result" if request.interval else "Inactive graph")
+
+
+def _log_unexpected(sim: Simulation, dc: str, node: str, outcome: OperationResult, event: str) -> None:
+    request = outcome.request
+    action, transition, _ = request.key.split(":", 2)
+    what = f"Transition {transition} action {action} ({request.name} on {node})"
+    text = f"{what}: expected '{describe_rc(request.target)}' but got '{describe_rc(outcome.rc)}'"
+    end = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}" + (f" event='{event}'" if event else "")
+    log(sim, dc, "process_graph_event", f"{text} | {end}")
+
+
+def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest, *, noted_only: bool = False) -> None:
+    """Increase the fail count for a failed operation; an unexpected probe result does not count.
+
+    With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
+    transition. (Failures that a recurring monitor finds later are counted, regardless of on-fail.)
+    """
+    change = _change(sim, dc, request)
+    if not change:
+        return
+    suffix = f"{request.resource}#{request.operation}_{request.interval}"
+    attributes.update(sim, dc, node, LAST_FAILURE + suffix, str(int(sim.now)))
+    if not noted_only:
+        attributes.update(sim, dc, node, FAIL_COUNT + suffix, change, cause="failure")
+
+
+def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
+    if request.operation == "stop":
+        return "INFINITY"
+    if request.operation == "start":
+        return "INFINITY" if is_true(get_cluster_option(sim, dc, "start-failure-is-fatal", "true")) else "value++"
+    if request.operation == "asyncmon" and sim.dialect.counts_reported_failures_twice:
+        return "value+=2"  # 2.1 counts this failure twice
+    return "value++" if request.interval or request.operation in COUNTED else ""
+
+
+@on(events.AttributeWritten)
+def on_attribute_change(sim: Simulation, event: ScheduledEvent[events.AttributeWritten]) -> None:
+    """Run the scheduler again after a transient attribute has changed in the CIB."""
+    dc = find_dc(sim, event.node)
+    if dc:
+        abort(sim, dc, "Transient attribute change")
+
+
+PROPERTIES_DELAY = 1000
+"""Time in ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
+
+
+@on(events.ConfigurationChanged)
+def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.ConfigurationChanged]) -> None:
+    """Run the scheduler again after a change of the configuration."""
+    dc = find_dc(sim, event.node)
+    if dc:
+        delay = PROPERTIES_DELAY if event.data.properties else 15
+        abort(sim, dc, "Configuration change", delay=delay)
+
+
+@on(events.StatusChanged)
+def on_status_change(sim: Simulation, event: ScheduledEvent[events.StatusChanged]) -> None:
+    """Run the scheduler again after a tool has changed the status section."""
+    dc = find_dc(sim, event.node)
+    if dc:
+        abort(sim, dc, "Status change")
+
+
+@on(events.RecheckDue)
+def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> None:
+    """Run the scheduler again because time has passed: a failure may have expired, a rule's date may have come."""
+    controller = sim.stacks[event.node].controller
+    if controller and controller.recheck == event.number and is_dc(sim, event.node):
+        abort(sim, event.node, "Cluster recheck", delay=0)
+
+
+@on(ProcessEnded)
+def on_service_killed(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Record that a process of a web server was killed."""
+    process = event.data.process
+    if event.data.signal == KILL and process.name in PROCESS_NAMES and process.parent == 1:
+        sim.record(
+            KillRecord(
+                sim.time,
+                event.node,
+                f"{process.name} on {event.node} was killed (PID {process.pid})",
+                process=process.name,
+                pid=process.pid,
+            )
+        )

@@ -1,0 +1,135 @@
+"""Pure functions that edit the status section: node states, operation histories, transient attributes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from types import MappingProxyType
+
+from hasim.cib import Element
+from hasim.util.fast_replace import replace
+
+LOCK = "shutdown-lock"
+"""The attribute of an lrm_resource with the start of its shutdown lock in epoch seconds; 0 after the lock has ended."""
+
+
+def _replace_child(parent: Element, old: Element | None, new: Element | None) -> Element:
+    """Replace the child ``old`` of ``parent`` by ``new``; None for ``new`` removes it, for ``old`` it adds ``new``."""
+    if old is None:
+        return parent if new is None else parent.with_child(new)
+    if new is None:
+        return parent.with_children([child for child in parent.children if child is not old])
+    return parent.with_children([new if child is old else child for child in parent.children])
+
+
+def find_node_state(status: Element, node_id: str) -> Element | None:
+    """Return the node_state element of a node, None if it has none."""
+    return next((child for child in status.children if child.id == node_id), None)
+
+
+def put_state(status: Element, node_id: str, values: Mapping[str, str | None]) -> Element:
+    """Set attributes of a node's state, which is created if it is missing."""
+    old = find_node_state(status, node_id)
+    new = (old or Element("node_state", {"id": node_id})).with_attributes(values)
+    return status if old is not None and old.attributes == new.attributes else _replace_child(status, old, new)
+
+
+def drop_state(status: Element, node_id: str) -> Element:
+    """Remove a node's state."""
+    old = find_node_state(status, node_id)
+    return status if old is None else _replace_child(status, old, None)
+
+
+def put_section(status: Element, node_id: str, tag: str, section: Element | None) -> Element:
+    """Replace the ``lrm`` or ``transient_attributes`` section of a node's state; None removes it."""
+    state = find_node_state(status, node_id)
+    if state is None:
+        return status
+    old = state.first(tag)
+    return status if old is section else _replace_child(status, state, _replace_child(state, old, section))
+
+
+def build_lrm(node_id: str, resources: Mapping[str, Element]) -> Element:
+    """Return an ``lrm`` section with these operation histories."""
+    inner = Element("lrm_resources", {}, tuple(resources.values()))
+    return Element("lrm", {"id": node_id}, (inner,))
+
+
+def find_histories(status: Element, node_id: str) -> dict[str, Element]:
+    """Return the lrm_resource elements of a node by resource."""
+    state = find_node_state(status, node_id)
+    resources = state.find("lrm", "lrm_resources") if state is not None else None
+    return {resource.id: resource for resource in resources.children} if resources is not None else {}
+
+
+def find_locked_histories(status: Element, node_id: str) -> dict[str, Element]:
+    """Return the histories of the resources that are locked to a node; they are kept when the node rejoins."""
+    histories = find_histories(status, node_id)
+    return {name: history for name, history in histories.items() if history.get(LOCK) not in (None, "0")}
+
+
+def put_resource(
+    status: Element,
+    node_id: str,
+    resource: str,
+    history: Element | None,
+    values: Mapping[str, str | None] = MappingProxyType({}),
+) -> Element:
+    """Replace a resource's history on a node, and set attributes of the node's state; None removes the history.
+
+    A shutdown lock is kept unless the new history has a value for it.
+    """
+    state = find_node_state(status, node_id)
+    if state is None:
+        return status
+    section = state.first("lrm") or build_lrm(node_id, {})
+    inner = section.first("lrm_resources") or Element("lrm_resources")
+    old = next((element for element in inner.children if element.id == resource), None)
+    if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
+        history = history.with_attributes({LOCK: old.get(LOCK)})
+    changed = _replace_child(inner, old, history)
+    if changed is inner:
+        return status
+    new = _replace_child(state, state.first("lrm"), _replace_child(section, section.first("lrm_resources"), changed))
+    return _replace_child(
+        status, state, new if values.items() <= new.attributes.items() else new.with_attributes(values)
+    )
+
+
+def put_operation(history: Element, operation: Element) -> Element:
+    """Replace the entry with the same id in a resource's history, or add a new one at the end."""
+    old = next((element for element in history.children if element.id == operation.id), None)
+    return _replace_child(history, old, operation)
+
+
+def drop_operations(history: Element, ids: frozenset[str]) -> Element:
+    """Remove some entries of a resource's history."""
+    return replace(history, children=tuple(element for element in history.children if element.id not in ids))
+
+
+def make_attribute_id(node_id: str, name: str) -> str:
+    """Return the id of a transient attribute's nvpair; characters that are not allowed in XML ids become dots."""
+    safe = "".join(c if c.isalnum() or c in "-_." else "." for c in name)
+    return f"status-{node_id}-{safe}"
+
+
+def put_attribute(status: Element, node_id: str, name: str, value: str | None) -> Element:
+    """Set a node's transient attribute, or delete it if the value is None; nothing happens if the node has no state."""
+    state = find_node_state(status, node_id)
+    if state is None:
+        return status
+    section = state.first("transient_attributes")
+    if section is None:
+        if value is None:
+            return status
+        section = Element("transient_attributes", {"id": node_id})
+    pairs = section.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{node_id}"})
+    old = next((pair for pair in pairs.children if pair.get("name") == name), None)
+    if (old.get("value") if old is not None else None) == value:
+        return status
+    new = (
+        None
+        if value is None
+        else Element("nvpair", {"id": make_attribute_id(node_id, name), "name": name, "value": value})
+    )
+    changed = _replace_child(section, section.first("instance_attributes"), _replace_child(pairs, old, new))
+    return put_section(status, node_id, "transient_attributes", changed)

@@ -1,0 +1,402 @@
+"""The DC's work: run the scheduler, execute its transition graph, and start over when something new happens.
+
+A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
+are cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
+search.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import tzinfo
+from typing import Final
+
+from hasim.cib import Cib
+from hasim.cib.duration import parse_duration
+from hasim.cib.score import INFINITY
+from hasim.cib.value_parsing import parse_integer
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.backlog import has_deferred, requires
+from hasim.cluster.daemons.cibstore import get_cib
+from hasim.cluster.daemons.controller import get_cluster_option, is_dc, log, must_self_fence, schedule_exit, set_state
+from hasim.cluster.daemons.daemon_state import (
+    ActiveTransition,
+    create_active_transition,
+    get_controller,
+    set_controller,
+    update_stack,
+)
+from hasim.cluster.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
+from hasim.cluster.status.records import BanRecord, TransitionEndRecord, TransitionRecord
+from hasim.cluster.world import Simulation
+from hasim.core.failcount import fail_count
+from hasim.core.roles import MultipleActive
+from hasim.core.scheduler.decision import Decision, schedule
+from hasim.core.scheduler.summary import ResourceRow
+from hasim.core.scheduler.transition import GraphAction, Synapse
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.i18n import translate
+from hasim.linux.mutable_world import on
+from hasim.linux.time_formats import get_timezone
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+RECHECK = 900_000
+"""The default of cluster-recheck-interval in ms."""
+MARGIN = 150
+"""Time in ms from the time that the scheduler gave to the recheck, as measured."""
+
+
+def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+    """Schedule the next recheck if it can lead to another decision than the last one.
+
+    Pacemaker runs the scheduler after every cluster-recheck-interval. That is left out here unless the decision depends
+    on time, or stops a resource because of multiple-active=stop_only, which the next decision starts again. In dialect
+    1.1 the interval is all that counts; since 2.0 the scheduler gives the exact time.
+    """
+    sim.cancel(get_controller(sim, dc).recheck)
+    set_controller(sim, dc, recheck=0)
+    if cluster.recheck_by is not None and sim.dialect.rechecks_in_time:
+        schedule_recheck(sim, dc, max(0, int((cluster.recheck_by - sim.now) * 1000)) + MARGIN)
+    elif cluster.recheck_by is not None or any(
+        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
+    ):
+        schedule_recheck(sim, dc)
+
+
+def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
+    """Replace the pending recheck by one after cluster-recheck-interval, or after `within` ms if that is sooner."""
+    wait = parse_duration(get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")) or RECHECK
+    sim.cancel(get_controller(sim, dc).recheck)
+    set_controller(sim, dc, recheck=sim.schedule(min(wait, within or wait), events.RecheckDue(), dc))
+
+
+MAX_ENTRIES: Final = 64
+"""Number of cached decisions at which the cache is cleared."""
+LARGE: Final = 500
+"""Actions of a decision that is not kept, since it needs some megabytes."""
+
+_cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
+
+
+def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
+    """Call :func:`hasim.core.scheduler.decision.schedule` with caching. The result must not be modified."""
+    key = cib.version, now, zone
+    known = _cache.get(key)
+    if known is not None and known[0] == cib:
+        return known[1]
+    decision = schedule(cib, now, zone=zone)
+    if len(decision.actions) < LARGE:
+        if len(_cache) >= MAX_ENTRIES:
+            _cache.clear()
+        _cache[key] = cib, decision
+    return decision
+
+
+CALCULATE = 15
+"""Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
+HOP = 10
+"""Time in ms from the start of an action until the executor of its node has it."""
+CONFIRM = 6
+"""Time in ms from a result until the actions that waited for it start."""
+PARALLEL = 4
+"""The default of node-action-limit: twice the number of cores, which is two here."""
+_UNDELAYED = ("Cluster recheck", "Peer Cancelled")
+"""The reasons for a run of the scheduler after a recheck and after a join."""
+
+
+def abort(sim: Simulation, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
+    """Abort the current transition: start none of its remaining actions, and run the scheduler again.
+
+    The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
+    later event, has to start it. transition-delay is added unless the controller itself asks for the run.
+    """
+    if not is_dc(sim, dc):
+        return
+    controller = get_controller(sim, dc)
+    if controller.run is not None and not controller.run.aborted:
+        if delay is not None or controller.run.in_flight():
+            number = controller.run.number
+            log(sim, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
+        set_controller(sim, dc, run=replace(controller.run, aborted=reason))
+        sim.schedule(0, events.GraphExecutionDue(), dc)
+    if delay is not None:
+        _schedule_calculation(sim, dc, delay + (0 if reason in _UNDELAYED else _get_transition_delay(sim, dc)))
+
+
+def _get_transition_delay(sim: Simulation, dc: str) -> int:
+    older = get_cluster_option(sim, dc, "crmd-transition-delay", "0")
+    return parse_duration(get_cluster_option(sim, dc, "transition-delay", older))
+
+
+def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
+    controller = get_controller(sim, dc)
+    planned = next((e for e in sim.list_pending(events.SchedulerRunDue) if e.number == controller.due), None)
+    when = max(sim.time + delay, planned.time if planned else sim.time)
+    if planned and planned.time == when:
+        return
+    sim.cancel(controller.due)
+    set_controller(sim, dc, due=sim.schedule(when - sim.time, events.SchedulerRunDue(), dc))
+
+
+@on(events.SchedulerRunDue)
+@requires("controld", "corosync", "based", "schedulerd")
+def calculate(sim: Simulation, event: ScheduledEvent[events.SchedulerRunDue]) -> None:
+    """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
+    dc = event.node
+    controller = sim.stacks[dc].controller
+    if controller is None or controller.due != event.number or not is_dc(sim, dc):
+        return
+    set_controller(sim, dc, due=0)
+    if _is_joining(sim, dc) or sim.stacks[dc].cib is None:
+        return
+    if controller.run is not None and controller.run.in_flight():
+        set_controller(sim, dc, run=replace(controller.run, aborted=controller.run.aborted or "new calculation"))
+        return
+    _decide(sim, dc)
+
+
+def _is_joining(sim: Simulation, dc: str) -> bool:
+    """Return whether an election or a join round is in progress."""
+    types = events.JoinRoundEndDue, events.ElectionCountDue
+    return any(pending.node == dc for pending in sim.list_pending(*types)) or has_deferred(sim, dc, *types)
+
+
+def _decide(sim: Simulation, dc: str) -> None:
+    set_state(sim, dc, "S_POLICY_ENGINE")
+    cib = get_cib(sim, dc)
+    if must_self_fence(sim, dc):
+        cib = cib.with_root_attributes({"no-quorum-panic": "1"})
+    decision = schedule_cached(cib, int(sim.now), get_timezone(sim.timezone))
+    controller = get_controller(sim, dc)
+    number = controller.transitions
+    series, inputs = choose_input_series(decision), sim.stacks[dc].inputs
+    saved = inputs.get(series, ())
+    source = f"/var/lib/pacemaker/pengine/{series}-{len(saved)}.bz2"
+    update_stack(sim, dc, inputs={**inputs, series: (*saved, cib)})
+    run = create_active_transition(number, decision.graph, source)
+    set_controller(sim, dc, run=run, transitions=number + 1)
+    summary = [_describe_row(row) for row in decision.summary.resources if row.runnable]
+    log_decision(sim, dc, decision, number, source)
+    if summary or decision.graph.synapses:
+        text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
+        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=summary, cib=cib))
+    _record_bans(sim, dc, decision.cluster)
+    set_state(sim, dc, "S_TRANSITION_ENGINE")
+    plan_recheck(sim, dc, decision.cluster)
+    sim.schedule(HOP, events.GraphExecutionDue(), dc)
+
+
+def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+    """Record each node on which a resource's failures have newly reached its migration threshold."""
+    bans = {}
+    for leaf in cluster.leaves():
+        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+            count = fail_count(leaf, node).count
+            if count >= leaf.migration_threshold:
+                bans[leaf.name, node.name] = count
+    controller = get_controller(sim, dc)
+    for (resource, name), count in bans.items():
+        if (resource, name) not in controller.banned:
+            text = f"{resource} reached its migration threshold on {name} and can no longer run there"
+            sim.record(BanRecord(sim.time, name, text, resource=resource, fail_count=count))
+    if controller.banned != bans.keys():
+        set_controller(sim, dc, banned=frozenset(bans))
+
+
+def _describe_row(row: ResourceRow) -> str:
+    """Describe a row of the transition summary in words."""
+    where = row.origin if row.verb == "Stop" else row.destination or row.origin
+    if row.origin and row.destination and row.origin != row.destination:
+        where = f"{row.origin} -> {row.destination}"
+    reason = f"  due to {row.reason}" if row.reason else ""
+    return f"{row.verb:<10} {row.resource} ( {where} ){reason}"
+
+
+@on(events.GraphExecutionDue)
+@requires("controld", "corosync", "based")
+def fire(sim: Simulation, event: ScheduledEvent[events.GraphExecutionDue]) -> None:
+    """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
+    dc = event.node
+    controller = sim.stacks[dc].controller
+    if controller is None or controller.run is None or not is_dc(sim, dc):
+        return
+    run = controller.run
+    if not run.aborted or _has_post_notifications(run):
+        run = _fire_ready(sim, dc, run)
+    set_controller(sim, dc, run=replace(run, look=None))
+    if not run.pending:
+        _finish_transition(sim, dc, run)
+
+
+def _is_post_notification(synapse: Synapse) -> bool:
+    return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
+
+
+def _has_post_notifications(run: ActiveTransition) -> bool:
+    """Return whether an aborted transition may still have to notify clones of actions that have run.
+
+    Pseudo-actions and synapses of infinite priority survive an abort (`should_fire_synapse` in Pacemaker).
+    """
+    has_fenced = all(run.graph.actions[number].kind == "rsc_op" for number in run.failed)
+    return has_fenced and any(_is_post_notification(synapse) for synapse in run.graph.synapses)
+
+
+def _fire_ready(sim: Simulation, dc: str, run: ActiveTransition) -> ActiveTransition:
+    """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
+    crowds, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(sim, dc)
+    waiting, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
+    progress, held = True, set[int]()
+    while progress:
+        progress, held = False, set()
+        for place in sorted(waiting):
+            synapse = run.graph.synapses[place]
+            if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
+                continue
+            if run.aborted and synapse.actions[0].kind != "pseudo_event" and not _is_post_notification(synapse):
+                continue
+            if any(_is_throttled(run, crowds, limits, action) for action in synapse.actions):
+                held.add(place)
+                continue
+            _start(sim, dc, run, synapse)
+            waiting.discard(place)
+            for action in synapse.actions:
+                crowds.add(action)
+                fired.add(action.id)
+                if action.kind == "pseudo_event":
+                    confirmed.add(action.id)
+                    waiting.update(run.followers.get(action.id, ()))
+                else:
+                    pending.add(action.id)
+            progress = True
+    sets = {"open": held, "fired": fired, "pending": pending, "confirmed": confirmed}
+    return replace(run, **{name: frozenset(numbers) for name, numbers in sets.items()})
+
+
+@dataclass(frozen=True, slots=True)
+class _ActionLimits:
+    """How many operations, and how many migrations, may run on each node; a migration limit below 1 is none."""
+
+    operations: dict[str, int]
+    migrations: int
+
+    @classmethod
+    def from_cluster(cls, sim: Simulation, dc: str) -> _ActionLimits:
+        """Read the limits that the controllers have announced, and the migration limit."""
+        controllers = {name: stack.controller for name, stack in sim.stacks.items() if stack.controller}
+        operations = {name: state.action_limit for name, state in controllers.items() if state.action_limit > 0}
+        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit", "-1")) or 0
+        return cls(operations, migrations)
+
+
+@dataclass(slots=True)
+class _ActionCounts:
+    """How many operations, and how many migrations, the controller of each cluster node has in progress.
+
+    Those on a Pacemaker Remote node count for the node that is connected to it.
+    """
+
+    operations: dict[str, int] = field(default_factory=dict)
+    migrations: dict[str, int] = field(default_factory=dict)
+
+    @classmethod
+    def from_transition(cls, run: ActiveTransition) -> _ActionCounts:
+        """Count the actions that were started and have no result yet."""
+        crowds = cls()
+        for action in run.in_flight():
+            crowds.add(action)
+        return crowds
+
+    def add(self, action: GraphAction) -> None:
+        """Count one more action."""
+        if action.kind == "rsc_op":
+            host = action.router_node or action.node
+            self.operations[host] = self.operations.get(host, 0) + 1
+            if action.operation in _MIGRATIONS:
+                self.migrations[host] = self.migrations.get(host, 0) + 1
+
+
+_MIGRATIONS = ("migrate_to", "migrate_from")
+
+
+def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
+    """Return whether batch-limit or the node's limits delay this operation."""
+    if action.kind != "rsc_op":
+        return False
+    batch = int(run.graph.attributes.get("batch-limit", "0") or 0)
+    host = action.router_node or action.node
+    moving = crowds.migrations.get(host, 0)
+    if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
+        return True
+    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, PARALLEL)
+    return is_full or 0 < batch <= sum(crowds.operations.values())
+
+
+def _start(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
+    for action in synapse.actions:
+        if action.kind != "pseudo_event":
+            _log_start(sim, dc, action)
+            sim.schedule(HOP, events.ActionDispatched(transition=run.number, action=action), dc)
+        elif action.operation == "stonith":
+            sim.emit(events.GuestsFenced(nodes=action.downed), dc)
+
+
+def _log_start(sim: Simulation, dc: str, action: GraphAction) -> None:
+    local = "locally " if (action.router_node or action.node) == dc else ""
+    what = f"Initiating {action.operation} operation {action.operation_key} {local}on {action.node}"
+    log(sim, dc, "execute_rsc_action", f"{what} | action {action.id}")
+
+
+def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
+    """Record that an action has ended; actions that waited for it may then start."""
+    controller = sim.stacks[dc].controller
+    run = controller.run if controller else None
+    if run is None or run.number != transition or action not in run.graph.actions:
+        return
+    waiting, look = run.open.union(run.followers.get(action, ())), run.look
+    if look is None or look < sim.time:
+        sim.schedule(CONFIRM, events.GraphExecutionDue(), dc)
+        look = sim.time + CONFIRM
+    marks = run.failed | {action} if failed else run.failed
+    pending, confirmed = run.pending - {action}, run.confirmed | {action}
+    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, look=look)
+    set_controller(sim, dc, run=run)
+
+
+def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
+    """Fail the actions in progress on a lost node, as no result will arrive."""
+    controller = sim.stacks[dc].controller
+    run = controller.run if controller else None
+    for action in run.in_flight() if run else []:
+        if node in (action.node, action.router_node) and action.operation != "stonith" and run is not None:
+            confirm(sim, dc, run.number, action.id, failed=True)
+
+
+def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
+    left = len(run.graph.actions) - len(run.fired)
+    word = "Complete" if not left else "Stopped" if run.aborted else "Terminated"
+    counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
+    severity = "warning" if word == "Terminated" else "notice"
+    log(sim, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}): {word}", severity)
+    if word == "Terminated":
+        log_terminated(sim, dc, run)
+    if run.fired - run.failed or word == "Terminated":
+        sim.record(
+            TransitionEndRecord(
+                sim.time,
+                dc,
+                translate(f"event.transition-end.{word.lower()}", "en", number=run.number),
+                number=run.number,
+                end=word.lower(),
+                confirmed=run.confirmed,
+                failed_actions=run.failed,
+            )
+        )
+    set_controller(sim, dc, run=None)
+    if run.last and not run.aborted:
+        schedule_exit(sim, dc)
+    elif run.aborted and not _is_joining(sim, dc):
+        set_state(sim, dc, "S_POLICY_ENGINE")
+        _schedule_calculation(sim, dc, CONFIRM + _get_transition_delay(sim, dc))
+    elif not run.aborted:
+        set_state(sim, dc, "S_IDLE")

@@ -1,0 +1,1 @@
+"""Fault injection, and the shell commands that make a resource fail."""

@@ -1,0 +1,151 @@
+"""Find the running instances of a resource and build the shell commands that take them down."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from hasim.cib import Element
+from hasim.cluster.agents import find_agent, is_running
+from hasim.cluster.agents.drbd import Drbd
+from hasim.cluster.agents.servers import MysqlAgent
+from hasim.cluster.agents.storage.iscsi import IscsiAgent
+from hasim.cluster.agents.storage.lvm_activate import LvmActivate
+from hasim.cluster.agents.storage.lvm_legacy import Lvm
+from hasim.cluster.agents.storage.nfs import Exportfs, NfsServer
+from hasim.cluster.agents.stub import StubAgent
+from hasim.cluster.agents.systemd import SystemdUnit
+from hasim.cluster.daemons.daemon_state import list_internal_resources
+from hasim.cluster.faults.targets import build_break_command, build_signal_command, find_fault_target, find_pid_file
+from hasim.cluster.primitive_lookup import read_parameters
+from hasim.cluster.world import World
+from hasim.core.resource import Bundle, Primitive, Resource
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.linux.machine import Machine
+from hasim.linux.process import Process
+from hasim.linux.shell.quoting import quote_command
+from hasim.linux.storage import drbd
+from hasim.linux.storage.device_paths import get_mapper_path, resolve_device
+from hasim.linux.storage.mount_table import list_mounts
+
+
+class RunningPrimitive(NamedTuple):
+    """A primitive and a node on which it is running."""
+
+    primitive: Primitive
+    node: str
+
+    @property
+    def element(self) -> Element:
+        """The configuration of the primitive, with the id that its agent sees."""
+        return self.primitive.element.with_attributes({"id": self.primitive.name})
+
+
+def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
+    """Map resource ids to resources; the first instance of a clone represents all of them."""
+    resources: dict[str, Resource] = {}
+    for top in cluster.resources:
+        for resource in top.walk():
+            resources.setdefault(resource.configured_id, resource)
+    return resources
+
+
+def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[RunningPrimitive]:
+    """Yield the running primitives in stop order, or the containers of a bundle, on `nodes` or anywhere."""
+    leaves = [replica.container for replica in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
+    if resource.in_clone is not None:
+        members = {leaf.configured_id for leaf in leaves}
+        leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
+    for primitive in reversed({leaf.name: leaf for leaf in leaves}.values()):
+        targets = (RunningPrimitive(primitive, node) for node in nodes or world.machines)
+        yield from (target for target in targets if can_kill(world, target))
+
+
+def can_kill(world: World, target: RunningPrimitive) -> bool:
+    """Return whether the target is running and is not a fence device."""
+    primitive, node = target
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
+    if agent is None or primitive.is_fence_device:
+        return False
+    if primitive.is_remote_connection:
+        return (
+            primitive.id in list_internal_resources(world.stacks[node])
+            and _find_remote_daemon(world, primitive.id) is not None
+        )
+    return is_running(world.machines[node], agent, read_parameters(target.element))
+
+
+def build_kill_command(world: World, target: RunningPrimitive) -> tuple[str, str]:
+    """Return the machine and the command line that take a target down without notifying Pacemaker."""
+    name = target.primitive.id
+    if target.primitive.is_remote_connection and (daemon := _find_remote_daemon(world, name)):
+        return name, build_signal_command(daemon, world.machines[name], "9")
+    force_stop = quote_command("crm_resource", "--force-stop", "--resource", target.primitive.configured_id)
+    return target.node, _build_native_command(world, target) or force_stop
+
+
+def _find_remote_daemon(world: World, node: str) -> Process | None:
+    daemon = world.stacks[node].remoted if node in world.stacks else None
+    return world.machines[node].find_process(daemon.pid) if daemon else None
+
+
+def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
+    """Return an operating system command that stops the target, or None if only its agent can."""
+    primitive, node = target
+    machine, parameters = world.machines[node], read_parameters(target.element)
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
+    match agent:
+        case Drbd():
+            name = parameters.get("drbd_resource", "")
+            device = "|".join(map(re.escape, drbd.list_devices(machine, name)))
+            return _prepend_unmount(machine, device, quote_command("drbdadm", "down", name))
+        case LvmActivate() | Lvm():
+            group, volume = parameters.get("vgname") or parameters.get("volgrpname", ""), parameters.get("lvname", "")
+            command = (
+                quote_command("lvchange", "-an", f"{group}/{volume}")
+                if volume
+                else quote_command("vgchange", "-an", group)
+            )
+            devices = re.escape(get_mapper_path(group, volume)) + ("" if volume else "[^-].*")
+            return _prepend_unmount(machine, devices, command)
+        case Exportfs() | IscsiAgent() | NfsServer():
+            return None  # kernel state, not a process
+        case StubAgent() if not isinstance(agent, MysqlAgent):
+            owned = (
+                process
+                for process in machine.processes.by_pid.values()
+                if str(process.data.get("resource", "")).partition(":")[0] == primitive.configured_id
+            )
+            return _join(_build_tree_kill(machine, process) for process in owned)
+    if isinstance(process := find_fault_target(world, node, target.element), Process):
+        return _build_tree_kill(machine, process)
+    if isinstance(agent, SystemdUnit):
+        return quote_command("systemctl", "stop", primitive.type)
+    return build_break_command(target.element, node, world)
+
+
+def _build_tree_kill(machine: Machine, process: Process) -> str:
+    """Return a command that kills a process and its workers, which would otherwise keep serving."""
+    workers = {other.pid for other in machine.processes.by_pid.values() if other.parent == process.pid}
+    if not workers:
+        return build_signal_command(process, machine, "9")
+    if {other.pid for other in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
+        return quote_command("pkill", "-9", "-x", process.name)
+    path = find_pid_file(machine, process)
+    pid = f"$(cat {quote_command(path)})" if path else str(process.pid)
+    return f"kill -9 {pid} $(pgrep -P {pid})"
+
+
+def _prepend_unmount(machine: Machine, pattern: str, command: str) -> str:
+    """Unmount the matching devices before `command`, because a mounted device cannot be deactivated."""
+    busy = (
+        mount
+        for mount in reversed(list_mounts(machine))
+        if re.fullmatch(pattern, resolve_device(machine, mount.device))
+    )
+    return _join([*(quote_command("umount", "-l", mount.directory) for mount in busy), command])
+
+
+def _join(commands: Iterable[str]) -> str:
+    return " && ".join(commands)

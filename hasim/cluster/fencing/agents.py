@@ -1,0 +1,351 @@
+"""Fence agents: how they reach their hardware, how long they take, and their effect.
+
+To add one, write a subclass of :class:`FenceAgent` and enter it in :data:`FENCE_AGENTS`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.controller import get_cluster_option
+from hasim.cluster.fencing import hardware
+from hasim.cluster.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initialised_disk, is_majority, send
+from hasim.cluster.sbd.state import parse_devices, read_sysconfig
+from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
+from hasim.linux.os_profile import DEFAULT_PROFILE
+from hasim.linux.power import power_on
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+
+LOGIN_TIMEOUT = 5
+"""The default timeout in seconds for a device that does not answer."""
+LOGIN, SWITCH = 80, 1000
+"""Durations in ms: a login to the device; from "off" until the device confirms that the power is off."""
+DEFAULT_RETRIES, PAUSE = 2, 1000
+"""How often an action is tried in all unless pcmk_ACTION_retries is set, and the pause in ms between attempts."""
+NEVER = 10**9
+"""The duration in ms of an action that ends only by Pacemaker's timeout."""
+UNREACHABLE = "Failed: Unable to connect/login to fencing device"
+NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
+
+
+@dataclass(frozen=True, slots=True)
+class FenceCall:
+    """One invocation of a fence agent on ``node`` against ``target``; ``plug`` is the device's name for the target."""
+
+    sim: Simulation
+    node: str
+    parameters: Mapping[str, str]
+    target: str = ""
+    plug: str = ""
+
+    def get_milliseconds(self, name: str, default: int = 0) -> int:
+        """Return the value of a parameter that is in seconds, converted to ms."""
+        text = self.parameters.get(name, "")
+        return int(text) * 1000 if text.isdecimal() else default * 1000
+
+    def get_parameter(self, *names: str) -> str:
+        """Return the value of the first of these parameters that is set, as a parameter can have several names."""
+        return next((self.parameters[name] for name in names if self.parameters.get(name)), "")
+
+
+@dataclass(frozen=True, slots=True)
+class FenceResult:
+    """The planned result of using a device: it takes ``after`` ms and succeeds if ``reason`` is empty."""
+
+    after: int
+    reason: str = ""
+
+
+class FenceAgent:
+    """Base class of fence agents.
+
+    ``lists`` is true if the device can list its targets, ``in_two_steps`` if a reboot is an off followed by an
+    on, and ``by_target`` if only the target itself can use the device while the others wait.
+    ``needs_unfencing`` is true if only unfencing reverses an off, so that a reboot has no on phase.
+    """
+
+    lists: ClassVar[bool] = True
+    in_two_steps: ClassVar[bool] = True
+    by_target: ClassVar[bool] = False
+    needs_unfencing: ClassVar[bool] = False
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Return why the device cannot be used from that node; "" if it can."""
+        address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
+        if address not in self.list_addresses(use.sim) or not use.sim.network.is_host_reachable(use.node, address):
+            return UNREACHABLE
+        return ""
+
+    def find_victim(self, use: FenceCall) -> str:
+        """Return the machine that would lose its power, or "".
+
+        With an OS profile, the outlets and virtual machines are the reader's, so an unknown one is the target's.
+        """
+        is_assumed = use.sim.machines[use.node].os != DEFAULT_PROFILE and use.target in use.sim.nodes
+        return hardware.find_server_by_outlet(use.sim, use.plug) or (use.target if is_assumed else "")
+
+    def list_addresses(self, sim: Simulation) -> list[str]:
+        """Return the addresses of the simulated hardware that the agent controls; none if it needs no address."""
+        return []
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the names of the nodes that the device lists."""
+        numbered = enumerate(use.sim.nodes, 1)
+        return [text for number, name in numbered for text in (str(number), name)]
+
+    def monitor(self, use: FenceCall) -> FenceResult:
+        """Check whether the device answers."""
+        wait = use.get_milliseconds("login_timeout", LOGIN_TIMEOUT)
+        reason = self.find_problem(use)
+        return FenceResult(wait, reason) if reason else FenceResult(LOGIN)
+
+    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+        """Plan an off, on or reboot; :meth:`switch` executes it when the planned time has passed."""
+        pause = use.get_milliseconds("delay")
+        reason = self.find_problem(use)
+        if reason:
+            return FenceResult(pause + use.get_milliseconds("login_timeout", LOGIN_TIMEOUT), reason)
+        if not self.find_victim(use):
+            return FenceResult(pause + LOGIN, NO_PLUG)
+        turns = 2 if action == "reboot" else 1
+        return FenceResult(pause + turns * (SWITCH + use.get_milliseconds("power_wait")))
+
+    def switch(self, use: FenceCall, action: str) -> str:
+        """Execute the action; return why it failed, or ""."""
+        reason = self.find_problem(use)
+        victim = self.find_victim(use)
+        if reason or not victim:
+            return reason or NO_PLUG
+        if action in ("off", "reboot"):
+            hardware.cut_power(use.sim, victim)
+        if action in ("on", "reboot"):
+            power_on(use.sim, victim)
+        return ""
+
+
+class PowerSwitchAgent(FenceAgent):
+    """A power distribution unit for all servers; its outlets are named after them, or numbered."""
+
+    def list_addresses(self, sim: Simulation) -> list[str]:
+        """Return the address of the power switch."""
+        return [sim.network.power_switch]
+
+
+class HypervisorAgent(FenceAgent):
+    """A host on which the servers run as virtual machines."""
+
+    def list_addresses(self, sim: Simulation) -> list[str]:
+        """Return the address of the hypervisor."""
+        return [sim.network.hypervisor]
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the virtual machines, which are all nodes."""
+        return list(use.sim.nodes)
+
+
+class BmcAgent(FenceAgent):
+    """The baseboard management controller (BMC) of one server; it switches that server regardless of `plug`."""
+
+    lists = False
+
+    def list_addresses(self, sim: Simulation) -> list[str]:
+        """Return the addresses of all BMCs, and of the session's shared device, which acts as a chassis manager."""
+        network = sim.network
+        return [*network.bmcs.values(), *([network.power_switch] if network.power_switch == network.hypervisor else [])]
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Return why the BMC cannot be used: it is unreachable, or its server has broken down."""
+        server = use.sim.machines.get(self.find_victim(use))
+        return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
+
+    def find_victim(self, use: FenceCall) -> str:
+        """Return the server that the BMC belongs to; a chassis manager switches the target."""
+        address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
+        if address == use.sim.network.power_switch:
+            return use.target
+        return hardware.find_server_by_bmc(use.sim.network, address)
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return an empty list, because a BMC has no port names."""
+        return []
+
+
+class NamedBmcAgent(BmcAgent):
+    """An older BMC agent whose parameter `hostname` names the server."""
+
+    lists = True
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the configured host name."""
+        return use.parameters.get("hostname", "").split()
+
+
+class SshFenceAgent(FenceAgent):
+    """Has the target reset itself by ssh; this works only while the target does, so it is for tests only."""
+
+    in_two_steps = False
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Return "": there is no device that could fail."""
+        return ""
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the configured host names."""
+        return use.parameters.get("hostlist", "").replace(",", " ").split()
+
+    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+        """Plan the action; it fails if the target does not answer."""
+        reason = self._refusal(use)
+        return FenceResult(LOGIN_TIMEOUT * 1000, reason) if reason else FenceResult(SWITCH)
+
+    def _refusal(self, use: FenceCall) -> str:
+        address = use.sim.network.addresses.get(use.target, "")
+        connection = connect_ssh(use.sim, use.node, address) if address else ConnectFailure.NO_ROUTE
+        return f"ssh: {use.target}: {connection}" if isinstance(connection, ConnectFailure) else ""
+
+    def switch(self, use: FenceCall, action: str) -> str:
+        """Reset the target or switch it off; it cannot be switched on."""
+        reason = self._refusal(use)
+        if not reason and action in ("off", "reboot"):
+            hardware.cut_power(use.sim, use.target)
+            if action == "reboot":
+                power_on(use.sim, use.target)
+        return reason
+
+
+class NoOpFenceAgent(FenceAgent):
+    """Reports success without doing anything: the cluster believes that the target is off, but it is still running."""
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Return "": there is no device that could fail."""
+        return ""
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the configured host names."""
+        return use.parameters.get("hostlist", "").replace(",", " ").split()
+
+    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+        """Plan a success after a short time."""
+        return FenceResult(LOGIN + use.get_milliseconds("delay"))
+
+    def switch(self, use: FenceCall, action: str) -> str:
+        """Do nothing, and report success."""
+        return ""
+
+
+class FenceDummy(NoOpFenceAgent):
+    """An agent for tests of the cluster itself; with ``type`` set to "fail" it always fails."""
+
+    lists = False
+
+    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+        """Plan the result; ``random_sleep_range`` adds half of its value to the duration."""
+        pause = use.get_milliseconds("random_sleep_range") // 2
+        return FenceResult(LOGIN + pause + use.get_milliseconds("delay"), self._refusal(use))
+
+    def switch(self, use: FenceCall, action: str) -> str:
+        """Do nothing, and report success or the configured failure."""
+        return self._refusal(use)
+
+    def _refusal(self, use: FenceCall) -> str:
+        return "Failed: Timed out waiting to power OFF" if use.parameters.get("type") == "fail" else ""
+
+
+class WatchdogAgent(NoOpFenceAgent):
+    """The implicit device for self-fencing by watchdog, optionally limited by pcmk_host_list."""
+
+    lists = False
+    by_target = True
+
+
+class SbdFenceAgent(FenceAgent):
+    """Writes a message for the target to the shared disks of SBD, and waits until it must have been obeyed."""
+
+    in_two_steps = False
+
+    def disks(self, use: FenceCall) -> tuple[str, ...]:
+        """Return the paths of the disks: those of the device, else those in /etc/sysconfig/sbd."""
+        paths = use.get_parameter("sbd_device", "devices")
+        files = use.sim.machines[use.node].files
+        return parse_devices(paths.replace(",", ";") if paths else read_sysconfig(files).get("SBD_DEVICE", ""))
+
+    def _readable(self, use: FenceCall) -> list[SbdDisk]:
+        disks = (find_initialised_disk(use.sim, use.node, path) for path in self.disks(use))
+        return [disk for disk in disks if disk is not None]
+
+    def find_problem(self, use: FenceCall) -> str:
+        """Return why the disks cannot be used at all."""
+        if not self.disks(use):
+            return "No sbd device(s) found in the configuration."
+        return "" if self._readable(use) else "sbd list failed: == disk unreadable!"
+
+    def list_targets(self, use: FenceCall) -> list[str]:
+        """Return the nodes that have a slot."""
+        return sorted({slot.node for disk in self._readable(use) for slot in disk.slots})
+
+    def monitor(self, use: FenceCall) -> FenceResult:
+        """Check whether all disks can be read, and whether fencing may take as long as a message needs."""
+        reason = self.find_problem(use) or self._check_timeout(use)
+        if not reason and len(self._readable(use)) < len(self.disks(use)):
+            reason = "sbd list failed: == disk unreadable!"
+        return FenceResult(LOGIN, reason)
+
+    def _check_timeout(self, use: FenceCall) -> str:
+        """Return a complaint if stonith-timeout is too short, which the agent then raises, or ""."""
+        return ""
+
+    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+        """Write the message immediately; more than half of the disks must take it."""
+        disks = self.disks(use)
+        reason = self.find_problem(use) or self._check_timeout(use)
+        if reason or action == "on":
+            return FenceResult(use.get_milliseconds("delay") + LOGIN, reason or "sbd cannot switch a node on")
+        message = OFF if action == "off" else RESET
+        message = CRASHDUMP if is_true(use.get_parameter("crashdump")) else message
+        sent = sum(send(use.sim, use.node, path, use.plug, message) for path in disks)
+        wait = 1000 * max(disk.times.msgwait for disk in self._readable(use)) if sent else LOGIN
+        return FenceResult(
+            wait, "" if is_majority(sent, len(disks)) else "Message is not delivered via more then a half of devices"
+        )
+
+    def switch(self, use: FenceCall, action: str) -> str:
+        """Do nothing: the target has read its message long ago, or its watchdog has reset it."""
+        return ""
+
+
+class ExternalSbdAgent(SbdFenceAgent):
+    """The agent of cluster-glue, which raises a stonith-timeout with which no message could ever be in time."""
+
+    def _check_timeout(self, use: FenceCall) -> str:
+        if is_true(use.get_parameter("timeout_bypass")):
+            return ""
+        wait = max(disk.times.msgwait for disk in self._readable(use))
+        least = max(20, wait * 12 // 10)
+        if parse_duration(get_cluster_option(use.sim, use.node, "stonith-timeout", "20s")) // 1000 >= least:
+            return ""
+        use.sim.schedule(0, events.StonithTimeoutTooLow(seconds=least * 12 // 10), use.node)
+        return "The CIB property stonith-timeout is set too low for sbd to ever succeed"
+
+
+FENCE_AGENTS: Mapping[str, FenceAgent] = {
+    "fence_apc": PowerSwitchAgent(),
+    "fence_apc_snmp": PowerSwitchAgent(),
+    "fence_virsh": HypervisorAgent(),
+    "fence_ipmilan": BmcAgent(),
+    "external/ipmi": NamedBmcAgent(),
+    "external/ssh": SshFenceAgent(),
+    "ssh": SshFenceAgent(),
+    "null": NoOpFenceAgent(),
+    "fence_dummy": FenceDummy(),
+    "external/sbd": ExternalSbdAgent(),
+    "fence_sbd": SbdFenceAgent(),
+    "fence_watchdog": WatchdogAgent(),
+}
+"""All fence agents by their names in the configuration (``stonith:NAME``)."""

@@ -1,0 +1,61 @@
+"""The fencer as a process: it starts without any state, gets it from the other fencers, and loses it when it ends."""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_state import update_stack
+from hasim.cluster.daemons.pacemakerd import daemon_name
+from hasim.cluster.fencing.operation import GAVE_UP, finish
+from hasim.cluster.fencing.state import FencerState, sync_history
+from hasim.cluster.world import Simulation
+from hasim.linux.events import ProcessEnded, ProcessStarted
+from hasim.linux.mutable_world import on
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+LOST_STATUS = 1
+
+
+@on(ProcessStarted)
+def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Initialise a new fencer."""
+    if event.data.name == daemon_name(sim.dialect, "fenced"):
+        update_stack(sim, event.node, fencer=FencerState(event.data.pid))
+        sync_history(sim, event.node)
+
+
+@on(ProcessEnded)
+def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Drop the state of a fencer that has ended; its operations in progress fail."""
+    fencer = sim.stacks[event.node].fencer
+    if fencer is not None and fencer.pid == event.data.pid:
+        for operation in fencer.history():
+            if not operation.ended and operation.owner == event.node:
+                finish(sim, operation, GAVE_UP, LOST_STATUS)
+        update_stack(sim, event.node, fencer=None)
+        _mark_devices_stopped(sim, event.node)
+
+
+def _mark_devices_stopped(sim: Simulation, node: str) -> None:
+    """Mark all started devices as stopped, because the next fencer does not know them; their monitors fail at once."""
+    executor = sim.stacks[node].executor
+    if executor is None or not executor.devices:
+        return
+    recurring = dict(executor.recurring)
+    for name, monitor in executor.recurring.items():
+        if monitor.request.resource in executor.devices:
+            sim.cancel(monitor.event)
+            recurring[name] = replace(monitor, event=sim.schedule(0, events.MonitorDue(name), node))
+    update_stack(sim, node, executor=replace(executor, devices=frozenset(), recurring=recurring))
+
+
+@on(events.MembershipChanged)
+def on_membership_change(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Exchange the fencers' histories after a change of membership; operations of lost fencers have failed."""
+    if sim.stacks[event.node].fencer is None:
+        return
+    sync_history(sim, event.node)
+    fencer = sim.stacks[event.node].fencer
+    for operation in fencer.history() if fencer else []:
+        if not operation.ended and operation.owner in event.data.left:
+            finish(sim, operation, GAVE_UP, LOST_STATUS, at=event.node)

@@ -1,0 +1,46 @@
+"""Fencing hardware: one power switch, one hypervisor, and a baseboard management controller (BMC) per server.
+
+Each is a separate host on the network, so the faults ``host-down`` and ``unreachable`` make a fence device fail.
+A BMC has standby power and responds while its server is off, except after the fault ``broken``.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.linux.power import power_off
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+    from hasim.linux.network.state import Network
+
+BMC_OFFSET = 100
+"""Offset between the addresses of a server and its BMC: .201 has its BMC at .101."""
+
+
+def get_bmc_address(address: str) -> str:
+    """Return the default address of the BMC of the server at ``address``.
+
+    >>> get_bmc_address("192.168.0.201")
+    '192.168.0.101'
+    """
+    network, _, number = address.rpartition(".")
+    return f"{network}.{int(number) - BMC_OFFSET}"
+
+
+def find_server_by_bmc(network: Network, board: str) -> str:
+    """Return the machine whose BMC has this address, or ""."""
+    return next((name for name, address in network.bmcs.items() if address == board), "")
+
+
+def find_server_by_outlet(sim: Simulation, plug: str) -> str:
+    """Return the machine at an outlet of the power switch, given by name or by number from 1, or ""."""
+    if plug.isdecimal() and 1 <= int(plug) <= len(sim.nodes):
+        return sim.nodes[int(plug) - 1]
+    return plug if plug in sim.nodes else ""
+
+
+def cut_power(sim: Simulation, name: str) -> None:
+    """Switch a machine off immediately."""
+    power_off(sim, name)
+    sim.wake_dormant()

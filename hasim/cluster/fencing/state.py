@@ -1,0 +1,140 @@
+"""The fencer's in-memory state: pending and completed fencing operations."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from hasim.cluster.daemons.daemon_state import list_peers
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+
+
+class FencePhase(StrEnum):
+    """The phase of an operation; the last two are final."""
+
+    QUERYING = "querying"
+    EXECUTING = "executing"
+    DONE = "done"
+    FAILED = "failed"
+
+
+@dataclass(frozen=True, slots=True)
+class FenceAttempt:
+    """One option for executing a step: ``peer`` uses ``device`` for ``action`` (off, on or reboot)."""
+
+    peer: str
+    device: str
+    action: str
+
+
+@dataclass(frozen=True, slots=True)
+class FenceOperation:
+    """A request to fence ``target``, made on ``origin`` and handled by the fencer of ``owner``.
+
+    ``action`` is reboot, off or on. ``client`` is the program that made the request, with its process ID
+    (``pacemaker-controld.70``). ``timeout`` and ``delay`` are in ms (a delay of -1 disables all delays), ``begun`` and
+    ``completed`` in ms since the start of the world. ``delegate`` is the node that used the device, "" if none did;
+    ``reason`` is Pacemaker's text for a failure, ``errno`` the exit status of a tool that waited for the operation.
+
+    ``steps`` are those still to be done; each is a list of tries, of which one must succeed. ``level`` is their
+    topology level (0 without a topology), ``attempt`` counts the attempts of the current try.
+    """
+
+    id: str
+    target: str
+    action: str
+    client: str
+    origin: str
+    timeout: int
+    begun: int
+    owner: str
+    delay: int = 0
+    phase: FencePhase = FencePhase.QUERYING
+    delegate: str = ""
+    completed: int = 0
+    reason: str = ""
+    errno: int = 0
+    level: int = 0
+    steps: tuple[tuple[FenceAttempt, ...], ...] = ()
+    attempt: int = 0
+    delayed: bool = False
+    used: tuple[str, ...] = ()
+
+    @property
+    def ended(self) -> bool:
+        """Whether the operation has succeeded or failed."""
+        return self.phase in (FencePhase.DONE, FencePhase.FAILED)
+
+
+@dataclass(frozen=True, slots=True)
+class FencerState:
+    """A running fencer and the operations that it knows, by id; these are the same on all nodes of a partition."""
+
+    pid: int
+    operations: Mapping[str, FenceOperation] = field(default_factory=dict)
+
+    def history(self, target: str = "") -> list[FenceOperation]:
+        """Return the operations, or those against ``target``: first pending ones, then ended ones, newest first."""
+        known = [operation for operation in self.operations.values() if target in ("", operation.target)]
+        pending = [operation for operation in known if not operation.ended]
+        ended = sorted(
+            (operation for operation in known if operation.ended),
+            key=lambda operation: operation.completed,
+            reverse=True,
+        )
+        return sorted(pending, key=lambda operation: operation.begun, reverse=True) + ended
+
+
+def list_fencers(sim: Simulation, node: str) -> list[str]:
+    """Return the nodes of the partition that have a running fencer, this node included."""
+    return [name for name in list_peers(sim, node) if sim.stacks[name].fencer is not None]
+
+
+def store_operation(sim: Simulation, node: str, operation: FenceOperation) -> None:
+    """Store the current state of an operation in every fencer that ``node`` reaches."""
+    for name in dict.fromkeys((*list_fencers(sim, node), node)):
+        _put(sim, name, {operation.id: operation})
+
+
+def _put(sim: Simulation, node: str, operations: Mapping[str, FenceOperation]) -> None:
+    stack = sim.stacks[node]
+    if stack.fencer is not None:
+        known = {**stack.fencer.operations, **operations}
+        sim.stacks[node] = replace(stack, fencer=replace(stack.fencer, operations=known))
+
+
+def sync_history(sim: Simulation, node: str) -> None:
+    """Give all fencers of a partition the same operations; if they differ, the state of an ended operation counts."""
+    names = list_fencers(sim, node)
+    merged: dict[str, FenceOperation] = {}
+    for name in names:
+        fencer = sim.stacks[name].fencer
+        for key, operation in fencer.operations.items() if fencer else ():
+            if key not in merged or operation.ended:
+                merged[key] = operation
+    for name in names:
+        _put(sim, name, merged)
+
+
+def clear_history(sim: Simulation, node: str, target: str = "") -> None:
+    """Delete ended operations, or those against ``target``, from every fencer that the node reaches."""
+    for name in list_fencers(sim, node):
+        stack = sim.stacks[name]
+        if stack.fencer is not None:
+            kept = {
+                key: operation
+                for key, operation in stack.fencer.operations.items()
+                if not operation.ended or target not in ("", operation.target)
+            }
+            sim.stacks[name] = replace(stack, fencer=replace(stack.fencer, operations=kept))
+
+
+def find_operation(sim: Simulation, node: str, number: str) -> FenceOperation | None:
+    """Return the operation with this id, as the fencer of a node knows it; None if it does not."""
+    fencer = sim.stacks[node].fencer
+    return fencer.operations.get(number) if fencer else None

@@ -1,0 +1,59 @@
+"""Finds a resource's primitive in a configuration, and its parameters."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from hasim.cib import Cib, Element
+from hasim.core.scheduler.transition import PrimitiveReference
+
+
+def list_primitives(cib: Cib) -> list[Element]:
+    """Return all primitives of the configuration in document order, completed by their templates."""
+    return list_primitives_in(cib.resources)
+
+
+def list_primitives_in(resources: Element) -> list[Element]:
+    """The same of a section with resources."""
+    templates = {template.id: template for template in resources.all("template")}
+    result = []
+    for element in resources.walk():
+        if element.tag == "primitive":
+            result.append(_apply_template(element, templates))
+    return result
+
+
+def _apply_template(primitive: Element, templates: dict[str, Element]) -> Element:
+    template = templates.get(primitive.get("template") or "")
+    if template is None:
+        return primitive
+    kept = {name: primitive.get(name) or template.get(name) for name in ("class", "provider", "type")}
+    return primitive.with_attributes(kept).with_children((*template.children, *primitive.children))
+
+
+def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | None:
+    """Return the id and the agent of a primitive, found by its id or by that of an instance such as ``ping:1``."""
+    name = resource.partition(":")[0]
+    for element in list_primitives(cib):
+        if element.id == name:
+            return PrimitiveReference(
+                name, element.get("class") or "", element.get("type") or "", element.get("provider") or ""
+            )
+    return None
+
+
+def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tuple[Mapping[str, str], ...]:
+    """Return the parameters of a primitive under its own id and under each of these instance ids."""
+    parameters = read_parameters(primitive)
+    return parameters, *({**parameters, "#id": name} for name in instances)
+
+
+def read_parameters(primitive: Element) -> Mapping[str, str]:
+    """Return a primitive's parameters, plus its id as ``#id`` and its agent's ``#type`` and OCF ``#provider``."""
+    values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
+    if primitive.get("class") == "ocf":
+        values["#provider"] = primitive.get("provider") or ""
+    for group in primitive.all("instance_attributes"):
+        for pair in group.all("nvpair"):
+            values.setdefault(pair.get("name") or "", pair.get("value") or "")
+    return values

@@ -1,0 +1,126 @@
+"""The agent ``ocf:pacemaker:remote``: a resource that is the connection of a cluster node to a Pacemaker Remote node.
+
+The controller itself carries out the operations; the resource has no process on any machine.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
+from hasim.cluster.daemons.daemon_state import get_controller, set_controller
+from hasim.cluster.remote import connection
+from hasim.cluster.remote.daemon import PORT, read_authkey
+from hasim.cluster.remote.router_node import get_remoted, is_linked
+from hasim.linux.machine import Machine
+from hasim.linux.network.reachability import ConnectFailure, connect, resolve
+from hasim.util.fast_replace import replace
+
+TIMED_OUT, FAILED = 2, 4
+"""Execution statuses: no answer in time, and an operation that could not be run to its end."""
+HANDSHAKE = 550
+"""Time in ms that the two ends need to trust each other, as measured."""
+RETRY = 1000
+LAST_TRY = 3000
+"""A failed attempt to connect is the last if no more than these ms are left until the timeout of the start."""
+UNLIMITED = 60_000
+"""Time in ms for a start that was given no timeout."""
+UNKNOWN_HOST = "Name or service not known"
+
+
+@register_agent("ocf:pacemaker:remote")
+class RemoteConnectionAgent(ResourceAgent):
+    """A connection to a Pacemaker Remote node."""
+
+    wide = True
+    in_executor: ClassVar[bool] = True
+    parameters = ("server", "port", "reconnect_interval")
+    reloadable = frozenset({"reconnect_interval"})
+    timeouts: ClassVar[Mapping[str, int]] = {"start": 60, "monitor": 30, "migrate_to": 60, "migrate_from": 60}
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return False: a connection exists only in the controller."""
+        return False
+
+    def _problem(self, call: AgentCall) -> str:
+        """Return why no connection can be made now; "" if it can."""
+        name = call.request.resource
+        address = resolve(call.sim, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
+        if address is None:
+            return UNKNOWN_HOST
+        text = call.parameters.get("port", "")
+        port = int(text) if text.isdecimal() else PORT
+        connection = connect(call.sim, call.node, address, port)
+        if isinstance(connection, ConnectFailure):
+            return connection.value
+        remoted = get_remoted(call.sim, connection)
+        if connection != name or remoted is None or remoted.port != port or remoted.leaving:
+            return ConnectFailure.REFUSED.value
+        trusted = read_authkey(call.sim, connection) and read_authkey(call.sim, connection) == read_authkey(
+            call.sim, call.node
+        )
+        return "" if trusted else "Key was rejected by service"
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Connect, again and again until it works or too little time is left."""
+        name = call.request.resource
+        reason = self._problem(call)
+        if reason:
+            if call.elapsed + LAST_TRY < (call.request.timeout or UNLIMITED):
+                return ActionPending("", RETRY)
+            return ActionResult(ERROR, f"{reason} without enough time to retry", 0, TIMED_OUT)
+        if call.phase != "trusted":
+            return ActionPending("trusted", HANDSHAKE)
+        connection.connect(call.sim, call.node, name)
+        if call.request.operation == "start":
+            connection.mark_node_up(call.sim, call.node, name)
+        return ActionResult(OK, after=0)
+
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
+        """Take the connection over from another node, which changes nothing for what runs there."""
+        return self.start(call)
+
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
+        """Expect that another node takes the connection over."""
+        known = connection.get_connection(call.sim, call.node, call.request.resource)
+        if known is not None:
+            kept = {**get_controller(call.sim, call.node).connections}
+            kept[call.request.resource] = replace(known, awaited=True, taken=False)
+            set_controller(call.sim, call.node, connections=kept)
+        return ActionResult(OK, after=0)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Close the connection, which takes the remote node offline unless another node has taken it over."""
+        name = call.request.resource
+        known = connection.get_connection(call.sim, call.node, name)
+        if known is not None and known.awaited and call.elapsed < call.request.timeout // 2:
+            return ActionPending("", RETRY)
+        connection.close(call.sim, call.node, name)
+        if known is None or not known.taken:
+            connection.mark_node_down(call.sim, call.node, name)
+        return ActionResult(OK, after=0)
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Ask the other end for a sign of life, and wait for it as long as the operation may take."""
+        name = call.request.resource
+        known = connection.get_connection(call.sim, call.node, name)
+        if known is None or known.taken:
+            return ActionResult(NOT_RUNNING, "Remote connection inactive", 0)
+        if known.broken:
+            return ActionResult(ERROR, "Lost connection to remote executor", 0, FAILED)
+        if is_linked(call.sim, call.node, name):
+            return ActionResult(OK, after=1)
+        if call.elapsed < call.request.timeout:
+            return ActionPending("asked", min(RETRY, call.request.timeout - call.elapsed))
+        connection.drop_unresponsive(call.sim, call.node, name)
+        return ActionResult(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
+
+    def reload(self, call: AgentCall) -> ActionOutcome:
+        """Accept a new reconnect_interval, which only the scheduler uses."""
+        return ActionResult(OK, after=0)
+
+    def reload_agent(self, call: AgentCall) -> ActionOutcome:
+        """The same under its newer name."""
+        return self.reload(call)

@@ -1,0 +1,121 @@
+"""pacemaker-remoted: the executor of a Pacemaker Remote node, which waits for a cluster node to connect to it."""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_log import log_pacemaker
+from hasim.cluster.daemons.daemon_state import ExecutorState, RemotedState, update_stack
+from hasim.cluster.remote.router_node import find_router_node, is_linked
+from hasim.cluster.status.records import KillRecord
+from hasim.cluster.world import Simulation
+from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
+from hasim.linux.mutable_world import on
+from hasim.linux.process import finish
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+NAMES = ("pacemaker-remoted", "pacemaker_remoted")
+"""The program, and its name in Pacemaker 1.1."""
+PORT = 3121
+KEY = "/etc/pacemaker/authkey"
+EXIT = 20
+"""Time in ms from the end of the last connection, or from a signal without any, to the end of the process."""
+
+
+def read_environment(sim: Simulation, node: str) -> dict[str, str]:
+    """Return the variables that the unit's environment file sets."""
+    file = sim.machines[node].find_file("/etc/sysconfig/pacemaker")
+    lines = str(file.content).splitlines() if file is not None else []
+    pairs = (line.partition("=") for line in lines if line.startswith("PCMK_"))
+    return {name: value.strip().strip("\"'") for name, _, value in pairs}
+
+
+def read_authkey(sim: Simulation, node: str) -> str:
+    """Return the content of the key file on a machine; "" if it has none."""
+    file = sim.machines[node].find_file(read_environment(sim, node).get("PCMK_authkey_location") or KEY)
+    return str(file.content) if file is not None else ""
+
+
+def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
+    """Write a log line of pacemaker-remoted."""
+    remoted = sim.stacks[node].remoted
+    name = NAMES[sim.dialect.has_early_daemons]
+    log_pacemaker(sim, node, name, remoted.pid if remoted else 0, function, text, severity)
+
+
+@on(ProcessStarted)
+def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Initialise a new pacemaker-remoted: an executor that knows no resource yet."""
+    if event.data.name not in NAMES:
+        return
+    node, pid = event.node, event.data.pid
+    text = read_environment(sim, node).get("PCMK_remote_port", "")
+    port = int(text) if text.isdecimal() and 0 < int(text) < 65536 else PORT
+    update_stack(sim, node, remoted=RemotedState(pid, port), executor=ExecutorState(pid))
+    log(sim, node, "main", "Starting Pacemaker remote executor")
+    log(sim, node, "main", "Pacemaker remote executor successfully started and accepting connections")
+
+
+@on(ProcessEnded)
+def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Drop the state of a pacemaker-remoted that has ended; the kernel closes its connection."""
+    stack = sim.stacks[event.node]
+    if stack.remoted is None or stack.remoted.pid != event.data.pid:
+        return
+    if event.data.signal:
+        sim.record(
+            KillRecord(sim.time, event.node, f"{event.data.name} on {event.node} was killed", process=event.data.name)
+        )
+    client = stack.remoted.client
+    heard = client and is_linked(sim, client, event.node)
+    update_stack(sim, event.node, remoted=None, executor=None)
+    if heard:
+        sim.emit(events.RemoteConnectionClosed(remote=event.node), client)
+
+
+@on(ProcessSignalled)
+def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignalled]) -> None:
+    """On SIGTERM, ask the cluster to stop everything here first; without a connection, end immediately.
+
+    Pacemaker 2.1.5 asks as well, but does not wait for the answer. Releases before and after it do.
+    """
+    remoted = sim.stacks[event.node].remoted
+    if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (2, 15) or remoted.leaving:
+        return
+    host = find_router_node(sim, event.node)
+    if not remoted.client or remoted.client != host or not is_linked(sim, host, event.node):
+        sim.schedule(EXIT, events.RemotedExitDue(remoted.pid), event.node)
+        return
+    log(sim, event.node, "handle_shutdown_ack", "Sending shutdown request to cluster", "info")
+    update_stack(sim, event.node, remoted=replace(remoted, leaving=True))
+    sim.emit(events.RemoteShutdownRequested(remote=event.node), host)
+    if sim.machines[event.node].packages.get("pacemaker-libs", "").startswith("2.1.5-"):
+        finish(sim, event.node, remoted.pid, 0)
+
+
+def cancel_recurring(sim: Simulation, node: str) -> None:
+    """Cancel the recurring operations, which end with the connection that asked for them."""
+    executor = sim.stacks[node].executor
+    if executor is not None:
+        for monitor in executor.recurring.values():
+            sim.cancel(monitor.event)
+        update_stack(sim, node, executor=replace(executor, recurring={}))
+
+
+def on_disconnect(sim: Simulation, node: str) -> None:
+    """Finish a pending shutdown once the cluster has closed its connection."""
+    remoted = sim.stacks[node].remoted
+    if remoted is None:
+        return
+    cancel_recurring(sim, node)
+    update_stack(sim, node, remoted=replace(remoted, client=""))
+    if remoted.leaving:
+        sim.schedule(EXIT, events.RemotedExitDue(remoted.pid), node)
+
+
+@on(events.RemotedExitDue)
+def leave(sim: Simulation, event: ScheduledEvent[events.RemotedExitDue]) -> None:
+    """End the process cleanly."""
+    remoted = sim.stacks[event.node].remoted
+    if remoted is not None and remoted.pid == event.data.pid:
+        finish(sim, event.node, remoted.pid, 0)

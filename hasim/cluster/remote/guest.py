@@ -1,0 +1,190 @@
+"""Guest nodes: machines inside another machine, which run as long as their process there.
+
+A virtual machine or container is a process on its host, whose data holds a :class:`GuestMachineSpec`. When
+the process starts, the machine boots; when it ends, whatever the reason, the machine is off.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
+
+from hasim.cluster.daemons.daemon_state import NodeDaemonStates
+from hasim.cluster.world import Simulation
+from hasim.linux.events import MachineOff, ProcessEnded, ProcessStarted
+from hasim.linux.log import syslog
+from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, PowerState
+from hasim.linux.mutable_world import on
+from hasim.linux.network.reachability import is_address, lookup_hosts_file
+from hasim.linux.packages.base_image import install
+from hasim.linux.power import power_off, power_on, without_power
+from hasim.linux.process import Process, finish
+from hasim.linux.services.libvirt import MOVED
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+INSIDE = "inside"
+"""The name under which a process has its :class:`GuestMachineSpec` among its data."""
+VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
+"""Time in ms from the start of the process until the machine's services start; hardware takes longer."""
+WANTED = "/etc/systemd/system/multi-user.target.wants"
+FIRST_FREE = 230
+_PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
+
+
+@dataclass(frozen=True, slots=True)
+class GuestMachineSpec:
+    """The machine in a process: its name, its address and pacemaker-remoted's port ("" for the usual ones).
+
+    A container has no address of its own: ``published`` are the (address, port) of its host that lead to it.
+    """
+
+    name: str
+    address: str = ""
+    port: str = ""
+    container: bool = False
+    published: frozenset[tuple[str, int]] = frozenset()
+
+
+def read_guest_spec(meta: Mapping[str, str]) -> GuestMachineSpec | None:
+    """The guest node that a resource launches, by the meta-attributes in its request; None if it launches none."""
+    name = meta.get("CRM_meta_remote_node")
+    if not name:
+        return None
+    return GuestMachineSpec(name, meta.get("CRM_meta_remote_addr", ""), meta.get("CRM_meta_remote_port", ""))
+
+
+def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | None:
+    """Return the node in a bundle's container, by the options that the cluster gives it; None for other containers."""
+    options = parameters.get("run_opts", "")
+    name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
+    # Without ip-range-start there is no host name, but the log directory is named after the replica too.
+    name = name or re.search(r" -v /var/log/pacemaker/bundles/([^\s:]+):", options)
+    if name is None or port is None:
+        return None
+    ports = frozenset((address, int(outer)) for address, outer, _ in _PUBLISHED.findall(options))
+    return GuestMachineSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
+
+
+def find_guest_process(sim: Simulation, name: str) -> tuple[str, Process] | None:
+    """Return the process that runs a machine, and its host; None if the machine is no guest or does not run."""
+    host = sim.network.carriers.get(name, "")
+    processes = sim.machines[host].processes.by_pid.values() if host in sim.machines else ()
+    matches = (process for process in processes if (spec := _get_guest_spec(process)) and spec.name == name)
+    return next(((host, process) for process in matches), None)
+
+
+def _get_guest_spec(process: Process) -> GuestMachineSpec | None:
+    spec = process.data.get(INSIDE)
+    return spec if isinstance(spec, GuestMachineSpec) else None
+
+
+@on(ProcessStarted)
+def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Boot the machine in a new process, or go on with one that another host has handed over.
+
+    If two hosts start the same machine, as in a split cluster, its second copy is the one that is seen from then on.
+    """
+    process = sim.machines[event.node].find_process(event.data.pid)
+    inside = _get_guest_spec(process) if process is not None else None
+    if process is None or inside is None:
+        return
+    known = sim.machines.get(inside.name)
+    if known is not None and known.power is not PowerState.OFF and not process.data.get(MOVED):
+        rest = {name: host for name, host in sim.network.carriers.items() if name != inside.name}
+        sim.network = replace(sim.network, carriers=rest)
+        power_off(sim, inside.name)
+    if known is None or inside.container:
+        _install(sim, event.node, inside)
+    network = sim.network
+    forwards = {place: name for place, name in network.forwards.items() if name != inside.name}
+    own = sim.network.addresses[event.node]
+    forwards |= {(address or own, port): inside.name for address, port in inside.published}
+    carriers = {**network.carriers, inside.name: event.node}
+    sim.network = replace(network, carriers=carriers, forwards=forwards)
+    if sim.machines[inside.name].power is PowerState.OFF:
+        power_on(sim, inside.name, CONTAINER_BOOT if inside.container else VIRTUAL_BOOT)
+
+
+def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
+    """Create the guest machine with the programs and files of its host, but Pacemaker Remote instead of a cluster."""
+    image = without_power(sim.machines[host])
+    files = image.files
+    for unit in ("corosync", "pacemaker"):
+        link = f"{WANTED}/{unit}.service"
+        files = files.remove(link) if files.find(link, follow=False) is not None else files
+    machine = install(replace(image, name=inside.name, files=files), ("pacemaker-remote",), sim.now)
+    if machine.files.find(f"{WANTED}/pacemaker_remote.service", follow=False) is None:
+        unit = "/usr/lib/systemd/system/pacemaker_remote.service"
+        machine = replace(machine, files=machine.files.link(f"{WANTED}/pacemaker_remote.service", unit))
+    machine = machine.with_file("/etc/hostname", f"{inside.name}\n", now=sim.now)
+    if inside.port:
+        machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=sim.now)
+    address = _choose_address(sim, host, inside)
+    others = (
+        () if inside.container else tuple(_attach_to_network(sim, card, address) for card in machine.interfaces[2:])
+    )
+    sim.machines[inside.name] = replace(machine, interfaces=(*_build_interfaces(machine, address), *others), booted=0)
+    sim.stacks.setdefault(inside.name, NodeDaemonStates())
+    sim.network = replace(sim.network, addresses={**sim.network.addresses, inside.name: address})
+    if lookup_hosts_file(sim, host, inside.name) is None and not inside.container:
+        for name, other in sim.machines.items():
+            sim.machines[name] = other.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=sim.now)
+
+
+def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
+    """Return the loopback and one network card, which is called like that of the host."""
+    loopback, card = machine.interfaces[0], machine.interfaces[1]
+    mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
+    broadcast = f"{address.rpartition('.')[0]}.255"
+    own = InterfaceAddress(address, 24, broadcast, card.name, permanent=True)
+    return loopback, NetworkInterface(card.name, mac, (own,))
+
+
+def _attach_to_network(sim: Simulation, card: NetworkInterface, main_address: str) -> NetworkInterface:
+    """Return a virtual machine's counterpart of a further card of its host, with free addresses in its networks."""
+    taken = {address for machine in sim.machines.values() for address in machine.addresses} | sim.network.hosts
+    addresses = []
+    for own in card.addresses:
+        first, last = IPv4Network(f"{own.ip}/{own.prefix}", strict=False)[1], IPv4Address(own.ip)
+        candidates = (str(IPv4Address(number)) for number in range(int(last), int(first) - 1, -1))
+        if own.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
+            addresses.append(replace(own, ip=free))
+    mac = f"{card.mac[:9]}fe:" + ":".join(f"{int(part):02x}" for part in main_address.split(".")[2:])
+    return NetworkInterface(card.name, mac, tuple(addresses))
+
+
+def _choose_address(sim: Simulation, host: str, inside: GuestMachineSpec) -> str:
+    """Return the guest's address: the configured one, the one in /etc/hosts, or the next free one."""
+    if is_address(inside.address):
+        return inside.address
+    known = lookup_hosts_file(sim, host, inside.address or inside.name)
+    if known is not None:
+        return known
+    network = "10.88.0" if inside.container else "192.168.0"
+    taken = {*sim.network.addresses.values(), *sim.network.hosts}
+    numbers = (*range(FIRST_FREE, 255), *range(2, FIRST_FREE))
+    return next(candidate for n in numbers if (candidate := f"{network}.{n}") not in taken)
+
+
+@on(ProcessEnded)
+def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Switch a machine off with the process that ran it, unless another host has taken it over."""
+    inside = _get_guest_spec(event.data.process)
+    if inside is not None and sim.network.carriers.get(inside.name) == event.node:
+        if sim.machines[inside.name].power is not PowerState.OFF:
+            syslog(sim, event.node, "kernel", f"{inside.name} is off")
+            power_off(sim, inside.name)
+
+
+@on(MachineOff)
+def on_power_loss(sim: Simulation, event: ScheduledEvent[MachineOff]) -> None:
+    """Switch off the guests of a host that is off, and end the process of a guest that is off."""
+    for name, host in sim.network.carriers.items():
+        if host == event.node:
+            power_off(sim, name)
+    hosted = find_guest_process(sim, event.node)
+    if hosted is not None:
+        finish(sim, hosted[0], hosted[1].pid, 0)

@@ -1,0 +1,184 @@
+"""The life cycle of the sbd daemon, and the effect of its exit on the machine."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.daemon_state import update_stack
+from hasim.cluster.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeouts, find_initialised_disk, write
+from hasim.cluster.sbd.state import NONE, SbdDaemon, SbdSettings, read_settings
+from hasim.cluster.status.records import KillRecord
+from hasim.cluster.world import Simulation
+from hasim.linux import mutable_world as linux
+from hasim.linux.events import ProcessEnded, ProcessReady, ProcessTimer
+from hasim.linux.kernel_modules import has_watchdog
+from hasim.linux.log import syslog
+from hasim.linux.mutable_world import on
+from hasim.linux.process import TERM, finish, spawn
+from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
+from hasim.linux.world import ScheduledEvent
+from hasim.util.fast_replace import replace
+
+STARTUP = 50
+RETRY, PATIENCE = 1000, 120_000
+"""Time in ms between two attempts to read a disk at the start, and until sbd gives up."""
+PID_FILE = "/run/sbd.pid"
+NO_SYNC = (
+    "Set SBD_PACEMAKER=yes to allow resource startup syncing. Otherwise explicitly set SBD_SYNC_RESOURCE_STARTUP=no if "
+    "to intentionally disable."
+)
+FENCED_BEFORE = "Found fencing message - aborting start-up. Manual intervention required!"
+
+
+def log(sim: Simulation, node: str, text: str, severity: str = "notice", watcher: str = "") -> None:
+    """Write a log line of sbd, or of one of its watchers."""
+    sbd = sim.stacks[node].sbd
+    head = f"{watcher:>10}: " if watcher else ""
+    syslog(sim, node, "sbd", f"{head}{severity:>8}: {text}", sbd.pid if sbd else 0)
+
+
+def set_sbd(sim: Simulation, node: str, **changes: Any) -> SbdDaemon:
+    """Replace fields of a node's running sbd and return it."""
+    old = sim.stacks[node].sbd
+    assert old is not None, f"no sbd on {node}"
+    new = replace(old, **changes)
+    update_stack(sim, node, sbd=new)
+    return new
+
+
+def get_active_sbd(sim: Simulation, event: ScheduledEvent[ProcessTimer]) -> SbdDaemon | None:
+    """Return the running sbd that an event belongs to; None if it has ended."""
+    sbd = sim.stacks[event.node].sbd
+    return sbd if sbd is not None and sbd.pid == event.data.pid else None
+
+
+@daemon("/usr/sbin/sbd")
+def launch(sim: linux.MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
+    """Start sbd as the main process of its service; it is ready when it has opened the watchdog."""
+    assert isinstance(sim, Simulation)
+    pid = spawn(sim, node, "sbd", "sbd: inquisitor", unit=request.unit.name)
+    settings = read_settings(request.environment, request.words)
+    update_stack(sim, node, sbd=SbdDaemon(pid, settings, sim.time, fed=sim.time))
+    sim.machines[node] = sim.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=sim.now)
+    sim.schedule(STARTUP, events.SbdStartDue(pid), node)
+    return LaunchResult(pid, ready=False)
+
+
+def exit_with_error(sim: Simulation, node: str, reason: str, severity: str = "error") -> None:
+    """End an sbd that cannot start."""
+    log(sim, node, reason, severity)
+    sbd = sim.stacks[node].sbd
+    assert sbd is not None
+    finish(sim, node, sbd.pid, 1)
+
+
+@on(events.SbdStartDue)
+def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
+    """Wait for the first readable disk, whose timeouts apply to all, and then for SBD_DELAY_START."""
+    node, sbd = event.node, get_active_sbd(sim, event)
+    if sbd is None:
+        return
+    settings = sbd.settings
+    if not settings.pacemaker and not sim.dialect.has_early_daemons:
+        exit_with_error(sim, node, NO_SYNC)
+        return
+    disks = [disk for path in settings.devices if (disk := find_initialised_disk(sim, node, path)) is not None]
+    if settings.devices and not disks:
+        if sim.time - sbd.began >= PATIENCE:
+            exit_with_error(sim, node, f"No devices were available at start-up within {PATIENCE // 1000} seconds.")
+        else:
+            sim.schedule(RETRY, events.SbdStartDue(sbd.pid), node)
+        return
+    times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
+    set_sbd(sim, node, times=times)
+    pause = 1000 * times.msgwait if settings.delay is None else settings.delay
+    sim.schedule(pause, events.SbdSlotAllocationDue(sbd.pid), node)
+
+
+@on(events.SbdSlotAllocationDue)
+def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocationDue]) -> None:
+    """Take a slot on each disk, or empty the one that the node has; with SBD_STARTMODE=clean, refuse an old message."""
+    node, sbd = event.node, get_active_sbd(sim, event)
+    if sbd is None:
+        return
+    name = get_slot_name(node, sbd.settings)
+    disks = {
+        path: disk for path in sbd.settings.devices if (disk := find_usable_disk(sim, node, sbd, path)) is not None
+    }
+    slots = {path: disk.slot(name) for path, disk in disks.items()}
+    if sbd.settings.clean and any(slot is not None and slot.message not in (CLEAR, EXIT) for slot in slots.values()):
+        exit_with_error(sim, node, FENCED_BEFORE, "warning")
+        return
+    for path, disk in disks.items():
+        write(sim, node, path, disk.with_slot(MessageSlot(name)))
+    pause = 1000 * sbd.times.allocate if None in slots.values() else 0
+    number = sim.schedule(pause, events.SbdPollDue(sbd.pid), node)
+    set_sbd(sim, node, look=number, fed=sim.time + pause)
+
+
+def get_slot_name(node: str, settings: SbdSettings) -> str:
+    """Return the name under which a node has its slot."""
+    return settings.name or node
+
+
+def find_usable_disk(sim: Simulation, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
+    """Return the disk at a path if the node can read it and its times are those of the first disk."""
+    disk = find_initialised_disk(sim, node, path)
+    return disk if disk is not None and disk.times == sbd.times else None
+
+
+def arm(sim: Simulation, node: str) -> bool:
+    """Open the watchdog, which ends the start of sbd; return False if there is none, so that sbd has given up."""
+    sbd = sim.stacks[node].sbd
+    assert sbd is not None
+    path = sbd.settings.watchdog
+    if path != NONE and not has_watchdog(sim.machines[node], path):
+        log(sim, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
+        exit_with_error(sim, node, "Not enough votes to proceed. Aborting start-up.")
+        return False
+    for event in sim.list_pending(
+        events.SbdWatchdogExpired
+    ):  # the watchdog that a killed sbd has left open is fed again
+        if event.node == node and not event.data.watchers:
+            sim.cancel(event.number)
+    log(sim, node, f"Using watchdog device '{path}'" if path != NONE else "Watchdog disabled.")
+    set_sbd(sim, node, armed=True, fed=sim.time)
+    sim.emit(ProcessReady(sbd.pid), node)
+    return True
+
+
+@on(ProcessEnded)
+def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Let the watchdog reset the machine after the death of an sbd that could not close it.
+
+    Without a disk, an sbd that systemd starts again may be in time to feed it. With disks, the watchers of the dead sbd
+    notice within a second that their parent is gone, and reset the machine themselves.
+    """
+    sbd = sim.stacks[event.node].sbd
+    if sbd is None or event.data.pid != sbd.pid:
+        return
+    sim.cancel(sbd.look)
+    sim.cancel(sbd.reset)
+    update_stack(sim, event.node, sbd=None)
+    orderly = event.data.signal in (None, TERM)
+    if orderly or not sbd.armed:
+        return
+    sim.record(KillRecord(sim.time, event.node, f"sbd on {event.node} was killed", process="sbd"))
+    fed = sim.time if sbd.asleep else sbd.fed
+    left = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - sim.time)
+    booted = sim.machines[event.node].booted
+    watchers = bool(sbd.settings.devices)
+    sim.schedule(left, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=watchers), event.node)
+
+
+@on(ProcessEnded)
+def on_pacemaker_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """After an orderly end of Pacemaker, feed the watchdog without it."""
+    sbd = sim.stacks[event.node].sbd
+    if sbd is not None and event.data.name == "pacemakerd" and event.data.status == 0:
+        set_sbd(sim, event.node, appeared=False, quorate=False, seen={**sbd.seen, "pcmk": NEVER})
+
+
+NEVER = -(10**12)
+"""A time (ms) before any other: there was no good report yet."""

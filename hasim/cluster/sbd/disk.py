@@ -1,0 +1,148 @@
+"""The shared disks for SBD: a header with times, and for each node a slot with the last message to it.
+
+A disk lies in a storage of its own, a host on the network (as with iSCSI). So a node loses a disk by the faults
+``unreachable`` and ``unplug``, and all nodes lose it by ``host-down``. The disks for files and volume groups are in
+:mod:`hasim.linux.storage`.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from hasim.cluster.daemons import events
+from hasim.linux.storage.device_paths import can_reach, get_volume_key
+from hasim.linux.storage.disks import SHARED
+from hasim.linux.storage.mount_table import is_block_device
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+
+STORAGES: Final[Mapping[str, str]] = {
+    "/dev/sde": "192.168.0.241",
+    "/dev/sdf": "192.168.0.242",
+    "/dev/sdg": "192.168.0.243",
+}
+"""The shared disks for SBD, which every world has, and the address of the storage of each."""
+SLOTS: Final = 255
+CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP = "clear", "test", "reset", "off", "exit", "crashdump"
+MESSAGES: Final = (CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP)
+FENCING: Final = frozenset({RESET, OFF, CRASHDUMP})
+
+
+@dataclass(frozen=True, slots=True)
+class SbdTimeouts:
+    """The timeouts in a disk's header, in seconds.
+
+    A node that cannot read its disks for ``watchdog`` seconds is reset, and a message counts as delivered after
+    ``msgwait``. ``allocate`` is the delay after allocating a slot, and ``loop`` the polling interval.
+    """
+
+    watchdog: int = 5
+    allocate: int = 2
+    loop: int = 1
+    msgwait: int = 10
+
+
+@dataclass(frozen=True, slots=True)
+class MessageSlot:
+    """The place for messages to one node: the last message, and the node that wrote it."""
+
+    node: str
+    message: str = CLEAR
+    sender: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class SbdDisk:
+    """A shared disk; without a ``uuid`` it was never initialised for SBD."""
+
+    storage: str
+    uuid: str = ""
+    times: SbdTimeouts = SbdTimeouts()
+    slots: tuple[MessageSlot, ...] = ()
+
+    def slot(self, node: str) -> MessageSlot | None:
+        """Return the slot of a node, whose name may be written in capitals or not; None if it has none."""
+        return next((slot for slot in self.slots if slot.node.lower() == node.lower()), None)
+
+    def with_slot(self, slot: MessageSlot) -> SbdDisk:
+        """Return a copy with a new slot, or with another message in it."""
+        others = [other.node for other in self.slots]
+        if slot.node not in others:
+            return replace(self, slots=(*self.slots, slot))
+        return replace(self, slots=tuple(slot if other.node == slot.node else other for other in self.slots))
+
+
+def create_shared_disks() -> dict[str, SbdDisk]:
+    """Create the uninitialised disks of a new world."""
+    return {path: SbdDisk(storage) for path, storage in STORAGES.items()}
+
+
+def resolve_disk_path(sim: Simulation, node: str, path: str) -> str | None:
+    """Return the shared disk behind a path on a node, which may be a link; None if there is no such block device."""
+    machine = sim.machines[node]
+    try:
+        real = machine.files.resolve(path)
+    except OSError:
+        return None
+    if not is_block_device(machine, real):
+        return None
+    return real if real in sim.disks or get_volume_key(sim, node, real).startswith(SHARED) else None
+
+
+def get_disk(sim: Simulation, path: str) -> SbdDisk:
+    """Return the disk at a resolved path. A shared data disk that SBD has not used yet lies in the first storage."""
+    return sim.disks.get(path) or SbdDisk(STORAGES["/dev/sde"])
+
+
+def find_readable_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
+    """Return the disk at a path if the node reaches its storage, else None."""
+    real = resolve_disk_path(sim, node, path)
+    if real is None or not sim.machines[node].on or not can_reach(sim, node, real):
+        return None
+    disk = get_disk(sim, real)
+    return disk if sim.network.is_host_reachable(node, disk.storage) else None
+
+
+def find_initialised_disk(sim: Simulation, node: str, path: str) -> SbdDisk | None:
+    """Return the disk at a path if the node reaches it and it has a header of SBD, else None."""
+    disk = find_readable_disk(sim, node, path)
+    return disk if disk is not None and disk.uuid else None
+
+
+def write(sim: Simulation, node: str, path: str, disk: SbdDisk) -> None:
+    """Replace what is on the disk at a path, and emit `SbdDiskWritten`."""
+    real = resolve_disk_path(sim, node, path)
+    assert real is not None, path
+    sim.disks[real] = disk
+    sim.emit(events.SbdDiskWritten(), node)
+
+
+def initialise(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> SbdDisk:
+    """Write a new header and empty slots; the node must reach the disk."""
+    old = find_readable_disk(sim, node, path)
+    assert old is not None, path
+    seed = hashlib.md5(f"{sim.time} {path} {old.uuid}".encode(), usedforsecurity=False).hexdigest()
+    uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
+    new = SbdDisk(old.storage, uuid, times)
+    write(sim, node, path, new)
+    return new
+
+
+def send(sim: Simulation, node: str, path: str, target: str, message: str, sender: str = "") -> bool:
+    """Write a message to the target's slot on one disk; return whether that was possible."""
+    disk = find_initialised_disk(sim, node, path)
+    slot = disk.slot(target) if disk is not None else None
+    if disk is None or slot is None or message not in MESSAGES:
+        return False
+    write(sim, node, path, disk.with_slot(MessageSlot(slot.node, message, sender or node)))
+    return True
+
+
+def is_majority(good: int, disks: int) -> bool:
+    """Whether a message that was written to ``good`` of the disks counts as delivered: more than half of them."""
+    return good > disks // 2

@@ -1,0 +1,314 @@
+"""The main loop of sbd, which polls the disks and the cluster once a second and feeds the watchdog.
+
+Polling is dormant until the machine, the network, a disk or the membership changes. The decision to feed the
+watchdog follows `inquisitor_child` in `src/sbd-inquisitor.c`.
+
+Health is judged as in `src/sbd-pacemaker.c` and `src/sbd-cluster.c`: a good report counts for some seconds, a bad one
+cancels the last good one, and in a temporary state nothing is reported.
+"""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import Final
+
+from hasim.cluster.daemons import events
+from hasim.cluster.daemons.backlog import is_frozen
+from hasim.cluster.daemons.controller import get_cluster_option
+from hasim.cluster.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, get_slot_name, log, set_sbd
+from hasim.cluster.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, MessageSlot, write
+from hasim.cluster.sbd.state import SbdDaemon
+from hasim.cluster.status.cluster_status import ClusterStatus, read_cib_status
+from hasim.cluster.status.records import PanicRecord, WatchdogRecord
+from hasim.cluster.world import Simulation
+from hasim.i18n import translate
+from hasim.linux.mutable_world import on
+from hasim.linux.power import power_off, power_reset
+from hasim.linux.process import finish, spawn
+from hasim.linux.world import ScheduledEvent
+
+PACEMAKER, CLUSTER = "pcmk", "cluster"
+"""The names of the two watchers; those of the disks have the disks' paths as names."""
+SELF_FENCING: Final = frozenset({"suicide", "fence"})
+"""The values of no-quorum-policy with which a node without quorum has to be reset immediately."""
+
+
+class HealthStatus(Enum):
+    """The report of a watcher: the node is healthy, nothing is reported, or the node is unhealthy."""
+
+    GOOD = auto()
+    SILENT = auto()
+    BAD = auto()
+
+
+def check_pacemaker(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[HealthStatus, bool]:
+    """Return the report about Pacemaker, and whether the node has quorum by its copy of the CIB."""
+    stack = sim.stacks[node]
+    if stack.launcher is None or stack.cib is None:
+        return HealthStatus.SILENT, False
+    seen = read_cib_status(stack.cib, int(sim.now), sim.timezone)
+    if seen.dc is None:
+        return HealthStatus.SILENT, False
+    return _assess_status(sim, node, sbd, seen), seen.quorate
+
+
+def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, seen: ClusterStatus) -> HealthStatus:
+    state = seen.nodes.get(node, "offline")
+    if state == "pending":
+        return HealthStatus.SILENT
+    if state in ("offline", "unclean"):
+        return HealthStatus.BAD
+    if seen.quorate:
+        return HealthStatus.GOOD
+    if sbd.settings.devices:
+        return HealthStatus.BAD
+    if not sbd.quorate:  # it has never had quorum since the start, so nothing can run on it yet
+        return HealthStatus.GOOD
+    policy = get_cluster_option(sim, node, "no-quorum-policy", "stop")
+    return HealthStatus.BAD if policy in SELF_FENCING else HealthStatus.SILENT
+
+
+def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
+    """Return the report about Corosync.
+
+    With two_node a single node keeps its quorum, so sbd does not trust that once it has seen both nodes. Nor does it
+    trust a quorum device that may take longer than the watchdog to decide.
+    """
+    corosync = sim.stacks[node].corosync
+    if corosync is None or not corosync.ring[1]:
+        return HealthStatus.BAD
+    if is_frozen(sim, node, "corosync"):  # the watcher hangs in its query
+        return HealthStatus.SILENT
+    if corosync.conf.two_node and sbd.together and len(list_protected_nodes(sim, node)) == 1:
+        return HealthStatus.BAD
+    device = corosync.conf.device
+    late = device is not None and device.sync_timeout > sbd.timeout
+    return HealthStatus.BAD if late and not sim.dialect.has_early_daemons else HealthStatus.GOOD
+
+
+def list_protected_nodes(sim: Simulation, node: str) -> list[str]:
+    """Return the members of the node's partition on which sbd runs."""
+    corosync = sim.stacks[node].corosync
+    return [name for name in corosync.members if sim.stacks[name].sbd is not None] if corosync else []
+
+
+PERIOD = 1000
+"""Polling interval in ms."""
+FRESH = 4000
+"""Validity of a good report in ms: the disk read timeout plus one polling interval."""
+
+
+@on(events.SbdPollDue)
+def poll(sim: Simulation, event: ScheduledEvent[events.SbdPollDue]) -> None:
+    """Process messages, poll the watchers, and feed the watchdog if enough of them report good health."""
+    node, sbd = event.node, get_active_sbd(sim, event)
+    if sbd is None or sbd.look != event.number:
+        return
+    if sbd.asleep and not sbd.reset:  # nothing has changed until now, so it was fed at the last turn
+        sbd = set_sbd(sim, node, fed=max(sbd.fed, sim.time - PERIOD))
+    if _is_frozen(sim, node, sbd):
+        if sbd.armed and not sbd.reset:
+            _stop_feeding(sim, node, sbd, "killed")
+        _sleep(sim, node, steady=True)
+        return
+    if _process_messages(sim, node, sbd):
+        return
+    sbd, reports = _poll_watchers(sim, node, sbd)
+    fresh = {name for name, time in sbd.seen.items() if sim.time - time < FRESH}
+    sbd = set_sbd(sim, node, seen={name: time if name in fresh else NEVER for name, time in sbd.seen.items()})
+    feeding = _should_feed(sbd, fresh)
+    if feeding and not sbd.armed and _can_arm(sbd, fresh) and not arm(sim, node):
+        return
+    if PACEMAKER in fresh and CLUSTER in fresh:
+        set_sbd(sim, node, appeared=True)
+    if feeding:
+        _feed(sim, node, sbd, bool(sbd.settings.devices) and not _has_enough_disks(sbd, fresh))
+    elif sbd.armed and not sbd.reset:
+        log(sim, node, f"Latency: No liveness for {PERIOD // 1000}s (healthy servants: {len(fresh)})", "warning")
+        _stop_feeding(sim, node, sbd, _find_reset_reason(sim, node, sbd, fresh))
+    _start_watchers(sim, node, sbd)
+    _sleep(sim, node, all(report is HealthStatus.GOOD or name not in fresh for name, report in reports.items()))
+
+
+def _is_frozen(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
+    """Return whether the process was stopped by a signal."""
+    process = sim.machines[node].find_process(sbd.pid)
+    return process is not None and process.stopped
+
+
+def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemon, dict[str, HealthStatus]]:
+    """Poll the watchers; return sbd with the times of their last good reports, and their current reports."""
+    reports = {
+        path: HealthStatus.GOOD if find_usable_disk(sim, node, sbd, path) else HealthStatus.BAD
+        for path in sbd.settings.devices
+    }
+    quorate = sbd.quorate
+    if sbd.settings.pacemaker:
+        reports[PACEMAKER], now_quorate = check_pacemaker(sim, node, sbd)
+        reports[CLUSTER] = check_corosync(sim, node, sbd)
+        quorate = quorate or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
+    last = sim.time - PERIOD
+    before = {name: max(time, last) if sbd.asleep and time > NEVER else time for name, time in sbd.seen.items()}
+    seen = {}
+    for name, report in reports.items():
+        kept = before.get(name, NEVER) if report is HealthStatus.SILENT else NEVER
+        seen[name] = sim.time if report is HealthStatus.GOOD else kept
+    together = sbd.together or len(list_protected_nodes(sim, node)) > 1
+    return set_sbd(sim, node, seen=seen, quorate=quorate, together=together), reports
+
+
+def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
+    """Return whether sbd feeds the watchdog.
+
+    With disks, it does while it reads enough of them: one of one or two, two of three. If it does not, it survives on
+    a healthy Pacemaker. Without a disk, Pacemaker and Corosync must both be well once they have been.
+    """
+    cluster = fresh & {PACEMAKER, CLUSTER}
+    if sbd.settings.devices:
+        return _has_enough_disks(sbd, fresh) or len(cluster) == 2
+    return len(cluster) == 2 or (not sbd.appeared and (bool(cluster) or not sbd.armed))
+
+
+def _has_enough_disks(sbd: SbdDaemon, fresh: set[str]) -> bool:
+    disks = sbd.settings.devices
+    good = sum(path in fresh for path in disks)
+    return good > len(disks) // 2 if len(disks) > 2 else good > 0
+
+
+def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
+    """Return whether sbd opens the watchdog, which ends its start: the disks are there or, without one, Corosync is."""
+    return bool(sbd.settings.devices) or CLUSTER in fresh
+
+
+def _feed(sim: Simulation, node: str, sbd: SbdDaemon, outvoted: bool) -> None:
+    """Feed the watchdog; ``outvoted`` says that too few disks are left, so that only Pacemaker keeps the node alive."""
+    if sbd.reset:
+        sim.cancel(sbd.reset)
+    if outvoted and not sbd.outvoted:
+        log(sim, node, "Majority of devices lost - surviving on pacemaker", "warning")
+    set_sbd(sim, node, fed=sim.time, reset=0, outvoted=outvoted)
+
+
+def _stop_feeding(sim: Simulation, node: str, sbd: SbdDaemon, why: str) -> None:
+    """Stop feeding the watchdog, which resets the machine unless sbd recovers in time."""
+    left = max(0, sbd.fed + sbd.timeout - sim.time)
+    booted = sim.machines[node].booted
+    set_sbd(sim, node, reset=sim.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
+
+
+def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
+    """Return when (ms) and why the watchdog resets a node if nothing changes, or None if sbd keeps feeding it."""
+    machine, sbd, corosync = sim.machines[node], sim.stacks[node].sbd, sim.stacks[node].corosync
+    for event in sim.list_pending(events.SbdWatchdogExpired):
+        if event.node == node and machine.on and event.data.booted == machine.booted:
+            return event.time, event.data.why
+    if sbd is None or not sbd.armed:
+        return None
+    if _is_frozen(sim, node, sbd):
+        return (sim.time if sbd.asleep else sbd.fed) + sbd.timeout, "killed"
+    if sbd.settings.devices or not (sbd.appeared and sbd.quorate) or corosync is None or corosync.quorate:
+        return None
+    # Without quorum, sbd feeds the watchdog until the last good report about Pacemaker has expired.
+    reported = sim.time if sbd.asleep else sbd.seen.get(PACEMAKER, NEVER)
+    return max(reported + FRESH - PERIOD, sbd.fed) + sbd.timeout, "quorum"
+
+
+def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
+    corosync = sim.stacks[node].corosync
+    if sbd.settings.devices:
+        return "disks"
+    if corosync is None or is_frozen(sim, node, "corosync"):
+        return "corosync"
+    if not corosync.quorate:
+        return "quorum"
+    return "pacemaker" if CLUSTER in fresh else "alone"
+
+
+@on(events.SbdWatchdogExpired)
+def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.SbdWatchdogExpired]) -> None:
+    """Reset a machine whose watchdog was not fed, unless it was off meanwhile."""
+    machine, why = sim.machines[event.node], event.data.why
+    if machine.on and machine.booted == event.data.booted:
+        sim.record(
+            WatchdogRecord(sim.time, event.node, translate(f"event.watchdog.{why}", "en", node=event.node), why=why)
+        )
+        power_reset(sim, event.node)
+        sim.wake_dormant()
+
+
+def _process_messages(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
+    """Read the node's slot on each disk; return whether a message has ended sbd or the machine."""
+    for path in sbd.settings.devices if sbd.armed else ():
+        disk = find_usable_disk(sim, node, sbd, path)
+        slot = disk.slot(get_slot_name(node, sbd.settings)) if disk else None
+        if disk is None or (slot is not None and slot.message == CLEAR):
+            continue
+        if slot is None:  # somebody has initialised the disk anew
+            write(sim, node, path, disk.with_slot(MessageSlot(get_slot_name(node, sbd.settings))))
+            continue
+        log(sim, node, f"Received command {slot.message} from {slot.sender} on disk {path}", "notice", path)
+        if slot.message == TEST:
+            write(sim, node, path, disk.with_slot(MessageSlot(slot.node)))
+        elif slot.message == EXIT:
+            finish(sim, node, sbd.pid, 0)
+            return True
+        elif slot.message in FENCING:
+            _self_fence(sim, node, path, slot)
+            return True
+    return False
+
+
+def _self_fence(sim: Simulation, node: str, path: str, slot: MessageSlot) -> None:
+    text = translate("event.panic.message", "en", node=node, message=slot.message, sender=slot.sender, disk=path)
+    sim.record(PanicRecord(sim.time, node, text, message=slot.message, sender=slot.sender, disk=path))
+    if slot.message == OFF:
+        power_off(sim, node)
+    else:
+        power_reset(sim, node)
+    sim.wake_dormant()
+
+
+def _start_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
+    """Start the watchers that do not run, as processes of their own."""
+    names = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
+    running = {process.command for process in sim.machines[node].processes.list_children(sbd.pid)}
+    for watcher, title in names.items():
+        disk = find_usable_disk(sim, node, sbd, watcher) if watcher in sbd.settings.devices else None
+        wanted = f"sbd: watcher: {title}"
+        if disk is not None:
+            own = get_slot_name(node, sbd.settings).lower()
+            number = next((place for place, slot in enumerate(disk.slots) if slot.node.lower() == own), 0)
+            wanted += f" - slot: {number} - uuid: {disk.uuid}"
+        if not any(command.startswith(f"sbd: watcher: {title}") for command in running):
+            spawn(sim, node, "sbd", wanted, parent=sbd.pid)
+
+
+def _sleep(sim: Simulation, node: str, steady: bool) -> None:
+    """Schedule the next poll, as a dormant event if its result cannot change by itself."""
+    sbd = sim.stacks[node].sbd
+    if sbd is None:
+        return
+    if steady:
+        number = sim.schedule_dormant(PERIOD, events.SbdPollDue(sbd.pid), node, first=PERIOD)
+    else:
+        number = sim.schedule(PERIOD, events.SbdPollDue(sbd.pid), node)
+    set_sbd(sim, node, look=number, asleep=steady)
+
+
+@on(events.SbdDiskWritten)
+def on_disk_write(sim: Simulation, event: ScheduledEvent[events.SbdDiskWritten]) -> None:
+    """Wake every sbd after a disk was written to."""
+    for node in sim.nodes:
+        _wake(sim, node)
+
+
+@on(events.MembershipChanged)
+def on_membership_change(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Wake sbd after a membership change."""
+    _wake(sim, event.node)
+
+
+def _wake(sim: Simulation, node: str) -> None:
+    sbd = sim.stacks[node].sbd
+    if sbd is not None and sbd.asleep:
+        sim.wake_dormant(node)

@@ -1,0 +1,120 @@
+"""The settings and in-memory state of sbd."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import parse_boolean
+from hasim.cluster.sbd.disk import SbdTimeouts
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.kernel_modules import WATCHDOG
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import World
+
+PATH = "/etc/sysconfig/sbd"
+NONE = "/dev/null"
+"""The value of SBD_WATCHDOG_DEV for no watchdog."""
+DEFAULT_WATCHDOG = 5
+USUAL = SbdTimeouts()
+
+
+@dataclass(frozen=True, slots=True)
+class SbdSettings:
+    """The settings from /etc/sysconfig/sbd and the command line.
+
+    ``timeout`` is that of the watchdog in seconds, used without a disk. ``delay`` is the pause after the start in ms;
+    None stands for "yes", which is as long as a message needs. ``clean`` is SBD_STARTMODE=clean. ``name`` is the name
+    of the node's slot, "" for the host name.
+    """
+
+    devices: tuple[str, ...] = ()
+    pacemaker: bool = True
+    clean: bool = False
+    delay: int | None = 0
+    watchdog: str = WATCHDOG
+    timeout: int = DEFAULT_WATCHDOG
+    name: str = ""
+
+
+def parse_devices(text: str) -> tuple[str, ...]:
+    """Return the paths in SBD_DEVICE, which are separated by semicolons."""
+    return tuple(path.strip() for path in text.split(";") if path.strip())
+
+
+def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> SbdSettings:
+    """Return the settings from the environment of the service and the words of its command line, which count more."""
+    pause = environment.get("SBD_DELAY_START", "").strip()
+    is_delayed = parse_boolean(pause)
+    settings = SbdSettings(
+        devices=parse_devices(environment.get("SBD_DEVICE", "")),
+        pacemaker=parse_boolean(environment.get("SBD_PACEMAKER") or "yes") is not False,
+        clean=environment.get("SBD_STARTMODE", "").strip() == "clean",
+        delay=None if is_delayed else 0 if is_delayed is False else parse_duration(pause),
+        watchdog=environment.get("SBD_WATCHDOG_DEV", "").strip() or WATCHDOG,
+        timeout=parse_duration(environment.get("SBD_WATCHDOG_TIMEOUT")) // 1000 or DEFAULT_WATCHDOG,
+    )
+    pairs = list(itertools.pairwise(words))
+    devices = tuple(value for name, value in pairs if name == "-d")
+    names = [value for name, value in pairs if name == "-n"]
+    dogs = [value for name, value in pairs if name == "-w"]
+    return replace(
+        settings,
+        devices=devices or settings.devices,
+        name=names[-1] if names else "",
+        watchdog=dogs[-1] if dogs else settings.watchdog,
+    )
+
+
+def read_sysconfig(files: FileSystem) -> dict[str, str]:
+    """Return the variables in /etc/sysconfig/sbd; {} without the file."""
+    lines = files.read(PATH).splitlines() if files.is_file(PATH) else []
+    pairs = (line.partition("=") for line in lines if "=" in line and not line.lstrip().startswith("#"))
+    return {name.strip(): value.strip().strip("\"'") for name, _, value in pairs}
+
+
+@dataclass(frozen=True, slots=True)
+class SbdDaemon:
+    """The state of a running sbd.
+
+    It has one watcher per disk, one for Pacemaker and one for Corosync; ``seen`` holds the time (ms) of the last
+    good report of each. ``fed`` is when it last fed the watchdog, and ``armed`` is true once it has opened it.
+    ``appeared`` is true once the cluster has been complete since Pacemaker started, ``together`` once both nodes
+    of a two-node cluster were present, and ``quorate`` once there was quorum.
+
+    ``look`` is the event number of the next poll, and ``asleep`` is true if nothing has changed since the last
+    one. ``reset`` is the event number of the watchdog reset, 0 while it is fed. ``outvoted`` is true if too few
+    disks are readable, so that only a healthy Pacemaker keeps the node alive.
+    """
+
+    pid: int
+    settings: SbdSettings
+    began: int
+    times: SbdTimeouts = USUAL
+    seen: Mapping[str, int] = field(default_factory=dict)
+    fed: int = 0
+    armed: bool = False
+    appeared: bool = False
+    together: bool = False
+    quorate: bool = False
+    look: int = 0
+    asleep: bool = False
+    reset: int = 0
+    outvoted: bool = False
+
+    @property
+    def timeout(self) -> int:
+        """The watchdog's timeout in ms: that of the disks or, without one, of the settings."""
+        return 1000 * (self.times.watchdog if self.settings.devices else self.settings.timeout)
+
+
+def list_sbd_storage(world: World) -> dict[str, str]:
+    """Return the shared disks that the nodes are configured to use for SBD, and the address of the storage of each."""
+    texts = (read_sysconfig(machine.files).get("SBD_DEVICE", "") for machine in world.machines.values())
+    paths = sorted({path for text in texts for path in parse_devices(text)})
+    return {path: world.disks[path].storage for path in paths if path in world.disks}

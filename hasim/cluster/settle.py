@@ -1,0 +1,72 @@
+"""Lets time pass until the cluster has nothing left to do."""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons import events
+from hasim.cluster.remote.router_node import find_router_node
+from hasim.cluster.world import Simulation
+from hasim.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
+from hasim.linux.services import systemd
+
+LIMIT = 600_000
+"""The maximum duration in ms."""
+
+BACKGROUND = frozenset(
+    {
+        events.RecheckDue,
+        events.MonitorDue,
+        events.ClientRequestDue,
+        events.ShutdownEscalationDue,
+        SleepEndDue,
+        UnitTimeout,
+        UnitRestartDue,
+    }
+)
+"""Types of events that do not count as activity; all others do."""
+
+
+def settle(sim: Simulation) -> bool:
+    """Run until there is no activity and every recurring monitor has run once; return False if busy at the limit.
+
+    Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
+    attributes, but not expiring failures, rechecks and clients.
+    """
+    begun, was_idle = sim.time, False
+    halfway = begun + LIMIT // 2
+    while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, begun):
+        if not busy_now:
+            # Wake all recurring operations, as one that ran shortly before may be asleep.
+            sim.wake_dormant()
+        due = sim.peek_time()
+        if due is None:
+            return True
+        was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
+        if due > begun + LIMIT:
+            sim.run_until(begun + LIMIT)
+            # An idle cluster gets here if a monitor has a longer interval, or if slow monitors always overlap.
+            return was_idle and not (sim.records and sim.records[-1].time > halfway)
+        sim.step()
+    return True
+
+
+def is_busy(sim: Simulation) -> bool:
+    """Return whether any transient activity is in progress."""
+    return sim.has_pending(BACKGROUND) or any(systemd.is_busy(sim, node) for node in sim.machines)
+
+
+def _is_only_monitoring(sim: Simulation) -> bool:
+    """Return whether the only activity is that of recurring monitors."""
+    executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
+    monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
+    has_jobs = any(systemd.is_busy(sim, node) for node in sim.machines)
+    return not has_jobs and not sim.has_pending(BACKGROUND, ignored=monitors)
+
+
+def _has_pending_monitor(sim: Simulation, begun: int) -> bool:
+    """Return whether a recurring operation has not run since the time ``begun``."""
+    for node in sim.machines:
+        executor, host = sim.stacks[node].executor, find_router_node(sim, node)
+        served = host and sim.stacks[host].controller
+        if executor and served and any(monitor.ran < begun for monitor in executor.recurring.values()):
+            return True
+    return False

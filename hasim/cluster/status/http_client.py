@@ -1,0 +1,155 @@
+"""A simulated HTTP client that requests the web page from the cluster's floating address once a second.
+
+Requests are dormant events, so an idle cluster costs nothing. A `ClientRecord` is written whenever the response
+changes, and downtime is measured from these records. The client switches to another configured address only once
+that address serves the page and the old one does not.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from hasim.cluster.agents.ipaddr2 import list_shares
+from hasim.cluster.daemons import events
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.records import ClientRecord
+from hasim.cluster.world import Simulation
+from hasim.linux.mutable_world import on
+from hasim.linux.network.reachability import accept_connection
+from hasim.linux.services.servers.config import HttpRequest
+from hasim.linux.world import EventRecord, ScheduledEvent
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import World
+
+INTERVAL = 1000
+"""Time in ms between two requests."""
+ADDRESS = "192.168.0.10"
+"""The client's own address."""
+PORT, PATH = 80, "/"
+OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
+AGENTS = ("IPaddr2", "IPaddr")
+
+
+@dataclass(frozen=True, slots=True)
+class ClientResponse:
+    """The answer to a request: ``seen`` is one of the words above, ``servers`` names the nodes with the address."""
+
+    address: str
+    seen: str
+    servers: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ClientOutage:
+    """A period in which the page was not served correctly, in seconds since the start; ``end`` is None if it lasts."""
+
+    start: float
+    end: float | None
+    seen: str
+    address: str
+
+
+def start_client(world: World) -> World:
+    """Return the world with a client that sends requests."""
+    sim = Simulation(world)
+    address = find_floating_address(sim)
+    first = request_page(sim, address) if address else None
+    served = first if first is not None and first.seen == OK else None
+    sim.schedule_dormant(INTERVAL, events.ClientRequestDue(last=served), "", first=INTERVAL, wide=True)
+    return sim.freeze()
+
+
+def stop_client(world: World) -> World:
+    """Return the world without the client, which is faster for callers that inspect the services directly."""
+    dormant = {
+        key: event for key, event in world.dormant.items() if not isinstance(event.data, events.ClientRequestDue)
+    }
+    agenda = tuple(event for event in world.agenda if not isinstance(event.data, events.ClientRequestDue))
+    return replace(world, agenda=agenda, dormant=dormant)
+
+
+@on(events.ClientRequestDue)
+def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> None:
+    """Send one request; a record is written if the answer differs from the last one."""
+    last = event.data.last
+    answer = _get_response(sim, last)
+    # An address that has never answered is not yet in service, so this is no outage.
+    new = answer if answer is not None and (last is not None or answer.seen == OK) else last
+    if new is not None and new != last:
+        _record_response(sim, new)
+    sim.schedule_dormant(INTERVAL, events.ClientRequestDue(last=new), "", first=INTERVAL, wide=True)
+
+
+def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientResponse | None:
+    retried = request_page(sim, last.address) if last is not None else None
+    if retried is not None and retried.seen == OK:
+        return retried
+    address = find_floating_address(sim)
+    response = request_page(sim, address) if address else None
+    return response if retried is None or (response is not None and response.seen == OK) else retried
+
+
+def _record_response(sim: Simulation, answer: ClientResponse) -> None:
+    who = " and ".join(answer.servers) or "none"
+    text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
+    sim.record(ClientRecord(sim.time, "", text, answer.address, answer.seen, list(answer.servers)))
+
+
+def find_floating_address(sim: Simulation) -> str:
+    """Return the first floating address in any node's CIB, or ""."""
+    for node in sim.nodes:
+        cib = sim.stacks[node].cib
+        for primitive in list_primitives(cib) if cib is not None else ():
+            if primitive.get("type") in AGENTS:
+                addresses = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
+                         if p.get("name") == "ip")  # fmt: skip
+                return next(addresses, None) or ""
+    return ""
+
+
+def request_page(sim: Simulation, address: str) -> ClientResponse:
+    """Request the page from an address, and return the answer.
+
+    If two machines have the address, the client reaches now one and now the other, which counts as an error (DOUBLE)
+    unless the address is a globally unique clone.
+    """
+    servers = tuple(name for name in sim.nodes if _has_address(sim, name, address))
+    if len(servers) > 1 and not all(list_shares(sim.machines[name], address) for name in servers):
+        return ClientResponse(address, DOUBLE, servers)
+    if not servers:
+        return ClientResponse(address, TIMEOUT)
+    if sim.machines[servers[0]].is_blocking(f"{PORT}/tcp", source=ADDRESS):
+        return ClientResponse(address, TIMEOUT, servers)
+    connection = accept_connection(sim, servers[0], (address, PORT), ADDRESS, HttpRequest(PATH))
+    response = connection.response if connection is not None else None
+    if response is None:
+        return ClientResponse(address, REFUSED, servers)
+    if response.status == 0:
+        return ClientResponse(address, TIMEOUT, servers)
+    return ClientResponse(address, OK if response.status == 200 else ERROR, servers)
+
+
+def _has_address(sim: Simulation, name: str, address: str) -> bool:
+    machine = sim.machines[name]
+    return machine.on and name not in sim.network.unplugged and address in machine.addresses
+
+
+def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
+    """Return the outages in the records of a session; the different errors of one outage are joined by ", "."""
+    periods: list[ClientOutage] = []
+    for record in records:
+        if not isinstance(record, ClientRecord):
+            continue
+        now, seen, address = record.time / 1000, record.seen, record.address
+        lasting = periods[-1] if periods and periods[-1].end is None else None
+        if lasting is not None:
+            words = lasting.seen.split(", ")
+            joined = lasting.seen if seen == OK or seen in words else f"{lasting.seen}, {seen}"
+            periods[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
+        elif seen != OK:
+            periods.append(ClientOutage(now, None, seen, address))
+    return periods

@@ -1,0 +1,309 @@
+"""The definition of "the service is up", shared by ``Session.downtime``, the plots and ``hasim check``.
+
+A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
+that only monitor the cluster are not services. `assess_service` holds the rule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+from hasim.cib import Cib, Element
+from hasim.cluster.agents import ResourceAgent, find_agent, resolve_agent
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE
+from hasim.cluster.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.cluster.status.cluster_status import get_current_cib, read_unique_instances, unpack_cached
+from hasim.cluster.world import World
+from hasim.core.resource import Clone
+from hasim.core.roles import Role
+from hasim.linux.machine import Machine
+from hasim.linux.network.state import Network
+
+WATCHERS: Final = frozenset(
+    {
+        *("ping", "pingd", "ifspeed", "attribute", "SysInfo", "ClusterMon", "MailTo"),
+        *("HealthCPU", "HealthIOWait", "HealthSMART"),
+    }
+)
+"""Agent types that only report to the cluster or its administrators."""
+ADDRESSES: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
+STORAGE: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
+"""Types of agents that let a machine write to a disk which others may reach too."""
+ASIDE: Final = ("/var/log/", "/var/lib/pacemaker/")
+"""Directories whose files change frequently and do not affect any resource."""
+DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", "sybase", "sapdatabase", "mongod")
+"""How the types of agents begin whose programs write data of their own."""
+
+
+class ServicePartKind(StrEnum):
+    """What a part provides, which determines the harm of running it twice: data, an address or a program."""
+
+    DATA = "data"
+    ADDRESS = "address"
+    PROGRAM = "program"
+
+
+@dataclass(frozen=True, slots=True)
+class ServicePart:
+    """A primitive of a service, with the parameters of each instance that its agent can tell apart."""
+
+    id: str
+    agent: ResourceAgent
+    instances: tuple[Mapping[str, str], ...]
+    kind: ServicePartKind
+    has_clients: bool = True
+
+    def _resolve(self, machine: Machine) -> ResourceAgent:
+        return resolve_agent(machine, self.agent, self.instances[0])
+
+    def is_running(self, machine: Machine) -> bool:
+        """Return whether any instance is running on the machine."""
+        return any(self._resolve(machine).is_running(machine, parameters) for parameters in self.instances)
+
+    def is_serving(self, machine: Machine) -> bool:
+        """Return whether any instance is serving on the machine."""
+        return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
+
+    def list_unique_instances(self, machine: Machine) -> list[str]:
+        """Return the ids of the globally unique instances serving on the machine, if the agent tells them apart."""
+        primitive, *unique = self.instances
+        if not unique or self._resolve(machine).is_serving(machine, primitive):
+            return []
+        return [parameters["#id"] for parameters in unique if self._resolve(machine).is_serving(machine, parameters)]
+
+    def is_promoted(self, machine: Machine) -> bool:
+        """Return whether any instance is promoted on the machine."""
+        return any(self._resolve(machine).is_promoted(machine, parameters) for parameters in self.instances)
+
+
+@dataclass(frozen=True, slots=True)
+class Service:
+    """A service with the parts that it needs.
+
+    A clone runs on several machines, at most `clone_max` if that is set, and is promoted on `promoted` of them.
+    """
+
+    name: str
+    parts: tuple[ServicePart, ...]
+    clone: bool = False
+    promoted: int = 0
+    clone_max: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceState:
+    """The machines that provide a service at one moment, and the parts that are active on too many of them."""
+
+    by: tuple[str, ...] = ()
+    twice: ServicePartKind | None = None
+    holders: tuple[str, ...] = ()
+
+    @property
+    def is_available(self) -> bool:
+        """Whether the service is working for its users."""
+        return bool(self.by) and self.twice not in (ServicePartKind.ADDRESS, ServicePartKind.DATA)
+
+
+def find_services(world: World) -> tuple[Service, ...]:
+    """Return the services that are served now, each with the parts that run."""
+    known = get_current_cib(world)
+    candidates = (
+        [_build_service(world, element, known) for element in known.resources.children] if known is not None else []
+    )
+    return tuple(service for service in candidates if service is not None)
+
+
+def find_unserved(world: World) -> tuple[str, ...]:
+    """Return the names of configured services that are neither being served nor deliberately stopped."""
+    known, served = get_current_cib(world), {service.name for service in find_services(world)}
+    if known is None:
+        return ()
+    served |= find_stopped_ids(known, int(world.now), world.timezone)
+    return tuple(
+        element.id
+        for element in known.resources.children
+        if element.id not in served and _list_parts(world, element, known)
+    )
+
+
+def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str, ...]:
+    """Return the primitives of running services that neither run nor follow a deliberately stopped group member."""
+    known = get_current_cib(world)
+    if known is None:
+        return ()
+    running = {service.name: {part.id for part in service.parts} for service in services}
+    leaves = unpack_cached(known, int(world.now), world.timezone).leaves()
+    stopped = {leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED}
+    missing: list[str] = []
+    for element in (element for element in known.resources.children if element.id in running):
+        members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")
+        expected = set(takewhile(lambda name: name not in stopped, members)) - running[element.id]
+        missing += (part.id for part in _list_parts(world, element, known) if part.id in expected)
+    return tuple(missing)
+
+
+def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
+    """Return the ids of the resources that are stopped by target-role."""
+    return {
+        resource.configured_id
+        for resource in unpack_cached(known, now, timezone).resources
+        if resource.target_role is Role.STOPPED
+    }
+
+
+def _build_service(world: World, element: Element, known: Cib) -> Service | None:
+    machines = [machine for machine in world.machines.values() if machine.on]
+    parts = [part for part in _list_parts(world, element, known) if _is_running(part, machines)]
+    if not parts:
+        return None
+    clone = element.tag in ("clone", "master", "bundle")
+    promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
+    clone_max = read_clone_max(element, known, int(world.now), world.timezone)
+    return Service(element.id, tuple(parts), clone, promoted, clone_max)
+
+
+def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int | None:
+    """Return the ``clone-max`` of a top-level resource, or None unless it is a clone that sets the option."""
+    if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
+        return None
+    resources = unpack_cached(known, now, timezone).resources
+    return next((clone.clone_max for clone in resources if isinstance(clone, Clone) and clone.id == element.id), None)
+
+
+def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
+    return any(part.is_running(machine) for machine in machines)
+
+
+def _list_parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
+    inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
+    unique = read_unique_instances(known, int(world.now), world.timezone)
+    parts = (
+        read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        for primitive in list_primitives(known)
+        if primitive.id in inside
+    )
+    return [part for part in parts if part is not None and part.has_clients]
+
+
+def read_part(primitive: Element, stub_agents: Collection[str], instances: Iterable[str]) -> ServicePart | None:
+    """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
+    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    agent, parameters = (
+        find_agent(standard, provider, type_, stub_agents),
+        list_instance_parameters(primitive, instances),
+    )
+    if agent is None:
+        return None
+    has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
+    return ServicePart(primitive.id, agent, parameters, _classify_part(type_, parameters[0]), has_clients)
+
+
+def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:
+    if type_ in ADDRESSES:
+        return ServicePartKind.ADDRESS
+    shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
+    if (type_ in STORAGE and not shared) or type_.lower().startswith(DATABASES):
+        return ServicePartKind.DATA
+    return ServicePartKind.PROGRAM
+
+
+class ServingPrimitives(NamedTuple):
+    """The ids of the primitives and unique instances that serve clients on one machine, and of the promoted ones."""
+
+    serving: frozenset[str] = frozenset()
+    promoted: frozenset[str] = frozenset()
+    storage_fenced: bool = False
+    instances: frozenset[str] = frozenset()
+
+
+def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
+    """Inspect a machine, regardless of what the cluster believes about it."""
+    if not machine.on:
+        return ServingPrimitives()
+    serving = [part for part in parts if part.is_serving(machine)]
+    promoted = (part.id for part in serving if part.is_promoted(machine))
+    instances = frozenset(name for part in serving for name in part.list_unique_instances(machine))
+    return ServingPrimitives(
+        frozenset(part.id for part in serving), frozenset(promoted), machine.storage_fenced, instances
+    )
+
+
+def assess_service(
+    service: Service, activity: Mapping[str, ServingPrimitives], unplugged: Collection[str]
+) -> ServiceState:
+    """Determine which machines provide a service.
+
+    A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
+    promoted instance. The service is available if there is such a machine, unless two machines hold the same address
+    or write the same data. A machine that is fenced from storage can neither read nor write data. A clone is active
+    twice if it exceeds ``clone-max``, or if a globally unique instance runs on two machines.
+    """
+    needed = {part.id for part in service.parts}
+    connected = tuple(name for name in activity if name not in unplugged)
+    if service.promoted:
+        promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
+        conflict = ServicePartKind.DATA if len(promoted) > service.promoted else None
+        return ServiceState(
+            tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
+        )
+    has_data = any(part.kind is ServicePartKind.DATA for part in service.parts)
+    usable = tuple(name for name, state in activity.items() if not (has_data and state.storage_fenced))
+    providers = tuple(name for name in connected if name in usable and needed and needed <= activity[name].serving)
+    limit = service.clone_max if service.clone else 1
+    for kind in ServicePartKind:
+        # An unplugged machine can still write to a shared disk.
+        candidates = usable if kind is ServicePartKind.DATA else connected
+        for part in (part for part in service.parts if part.kind is kind):
+            holders = tuple(name for name in candidates if part.id in activity[name].serving)
+            if limit is not None and len(holders) > limit:
+                return ServiceState(providers, kind, holders)
+            for parameters in part.instances[1:]:
+                holders = tuple(name for name in candidates if parameters["#id"] in activity[name].instances)
+                if len(holders) > 1:
+                    return ServiceState(providers, kind, holders)
+    return ServiceState(providers)
+
+
+def has_same_resources(old: Machine, new: Machine) -> bool:
+    """Return whether a machine has changed so little, such as in its logs, that the same resources must run on it."""
+    return old is new or (
+        old.power is new.power
+        and old.storage_fenced == new.storage_fenced
+        and old.processes is new.processes
+        and old.interfaces is new.interfaces
+        and old.units is new.units
+        and old.files.has_same_entries(new.files, *ASIDE)
+    )
+
+
+class ServiceMonitor:
+    """Assess a fixed set of services repeatedly, inspecting only the machines that have changed."""
+
+    def __init__(self, known: Collection[Service]) -> None:
+        self.services = tuple(known)
+        self._parts = [part for service in known for part in service.parts]
+        self._machines: dict[str, Machine] = {}
+        self._activity: dict[str, ServingPrimitives] = {}
+        self._network: Network | None = None
+        self._last: tuple[ServiceState, ...] = ()
+
+    def assess(self, machines: Mapping[str, Machine], network: Network) -> tuple[ServiceState, ...]:
+        """Return the state of each service; the identical tuple as long as nothing has changed."""
+        changed = network is not self._network
+        for name, machine in machines.items():
+            old = self._machines.get(name)
+            if old is machine:
+                continue
+            self._machines[name] = machine
+            if old is None or not has_same_resources(old, machine):
+                activity = read_activity(machine, self._parts)
+                changed = changed or activity != self._activity.get(name)
+                self._activity[name] = activity
+        if changed:
+            self._network = network
+            self._last = tuple(assess_service(service, self._activity, network.unplugged) for service in self.services)
+        return self._last

@@ -1,0 +1,129 @@
+"""Notices about resources that behave differently in hasim than on real servers, such as those run by a stub."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from ipaddress import ip_address, ip_network
+from typing import TYPE_CHECKING
+
+from hasim.cib import Cib, Element
+from hasim.cluster.agents import find_agent, format_agent_name, is_stub
+from hasim.cluster.agents.ipaddr2 import IPaddr2
+from hasim.cluster.agents.ping import Ping
+from hasim.cluster.agents.servers import MysqlAgent
+from hasim.cluster.agents.stub import read_promoted_max
+from hasim.cluster.fencing.agents import FENCE_AGENTS, BmcAgent, FenceCall
+from hasim.cluster.primitive_lookup import list_primitives, read_parameters
+from hasim.i18n import translate
+from hasim.linux.network.interface_limits import format_interface_arguments
+from hasim.linux.network.reachability import is_internet_host, resolve
+from hasim.linux.packages.agent_files import read_agent_script
+from hasim.linux.packages.spellings import find_skipped_package, is_skipped_unit
+from hasim.linux.services.servers.lifecycle import find_placeholder_port
+from hasim.linux.services.unitfile import normalize_unit_name
+
+if TYPE_CHECKING:
+    from hasim.cluster.world import Simulation
+
+
+@dataclass(frozen=True, slots=True)
+class AgentNotice:
+    """A notice about one resource. `key` is the suffix of the message key."""
+
+    key: str
+    fields: Mapping[str, str]
+
+    def describe(self, lang: str = "en") -> str:
+        """Return the notice as one line."""
+        return translate(f"agent-notice.{self.key}", lang, **self.fields)
+
+
+def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentNotice]:
+    """Return the notices by primitive id, except for the stubs that an import has already reported."""
+    notices = ((primitive.id, _find_notice(sim, node, primitive, cib.resources)) for primitive in list_primitives(cib))
+    return {resource: notice for resource, notice in notices if notice is not None}
+
+
+def describe_stub(agent: str) -> str:
+    """Return one line that says what the stub of an agent does."""
+    return _make_stub_notice(agent).describe()
+
+
+def _make_stub_notice(agent: str) -> AgentNotice:
+    return AgentNotice("fence-stub" if agent.startswith("stonith:") else "stub", {"agent": agent})
+
+
+def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Element) -> AgentNotice | None:
+    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    agent = format_agent_name(standard, provider, type_)
+    if agent in sim.stub_agents:
+        return None
+    if is_stub(agent) and not read_agent_script(sim.machines[node].files, provider, type_):
+        return _make_stub_notice(agent)
+    model = find_agent(standard, provider, type_)
+    if isinstance(model, IPaddr2) and sim.machines[node].os.is_stock:
+        return _find_missing_network(sim, node, primitive)
+    if isinstance(model, Ping) and sim.machines[node].os.is_stock:
+        return _find_missing_ping_host(sim, node, primitive)
+    if isinstance(model, MysqlAgent) and primitive.id in read_promoted_max(resources):
+        return AgentNotice("replication", {"resource": primitive.id})
+    if standard in ("systemd", "service", "lsb"):
+        return _find_service_notice(sim, node, type_)
+    if standard == "stonith":
+        return find_missing_hardware(primitive.id, type_, FenceCall(sim, node, read_parameters(primitive)))
+    return None
+
+
+def _find_service_notice(sim: Simulation, node: str, service: str) -> AgentNotice | None:
+    """Return a notice if a service is a placeholder, or if its package was skipped on any node."""
+    unit = normalize_unit_name(service)
+    if port := find_placeholder_port(sim.machines[node], unit):
+        return AgentNotice("placeholder", {"service": service, "port": str(port)})
+    for machine in sim.machines.values():
+        if is_skipped_unit(machine, sim.dialect, unit):
+            return AgentNotice("skipped-package", {"unit": unit, "package": find_skipped_package(machine, unit)})
+    return None
+
+
+def _find_missing_network(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+    """Return a notice if a virtual address needs an interface or a subnet that the session does not have."""
+    machine, parameters = sim.machines[node], read_parameters(primitive)
+    if nic := parameters.get("nic"):
+        if machine.find_interface(nic) is not None:
+            return None
+        only, second = format_interface_arguments(machine, nic)
+        return AgentNotice("no-interface", {"resource": primitive.id, "name": nic, "only": only, "second": second})
+    subnets = [
+        ip_network(f"{next(iter(link.addresses.values()))}/{link.prefix}", strict=False) for link in sim.network.links
+    ]
+    try:
+        address = ip_address(parameters.get("ip", ""))
+    except ValueError:
+        return None
+    if address.is_loopback or any(address in subnet for subnet in subnets):
+        return None
+    fields = {"resource": primitive.id, "address": str(address), "subnets": ", ".join(map(str, subnets))}
+    return AgentNotice("no-subnet", fields)
+
+
+def _find_missing_ping_host(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+    """Return a notice about the first host of a ping resource that is neither simulated nor on the Internet."""
+    known = {*sim.network.hosts, *sim.machines, "127.0.0.1"}
+    known.update(address for link in sim.network.links for address in link.addresses.values())
+    for host in read_parameters(primitive).get("host_list", "").split():
+        if not known & {host, resolve(sim, node, host)} and not is_internet_host(sim, node, host):
+            return AgentNotice("no-host", {"resource": primitive.id, "host": host, "gateway": sim.network.gateway})
+    return None
+
+
+def find_missing_hardware(resource: str, type_: str, call: FenceCall) -> AgentNotice | None:
+    """Return a notice if a fence agent needs simulated hardware and there is none at the configured address."""
+    agent, address = FENCE_AGENTS.get(type_), call.get_parameter("ip", "ipaddr")
+    known = agent.list_addresses(call.sim) if agent is not None else []
+    if not known or not address or resolve(call.sim, call.node, address) in known:
+        return None
+    is_own = isinstance(agent, BmcAgent) and len(call.get_parameter("pcmk_host_list", "hostname").split()) == 1
+    value = f"[{', '.join(f'<{name} BMC>' for name in call.sim.nodes)}]" if is_own else f'"{address}"'
+    fields = {"resource": resource, "address": address, "addresses": " / ".join(known), "value": value}
+    return AgentNotice("no-hardware", fields)

@@ -1,0 +1,98 @@
+"""Finds configurations that hasim cannot run in a simulated cluster, when they are stored."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from hasim.cib import Cib, Element, Unsupported
+from hasim.cluster.agents import find_agent
+from hasim.cluster.agents.script import ScriptAgent
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.linux.machine import Machine
+from hasim.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
+
+MAX_CLONE_INSTANCES = 100
+MAX_INSTANCES = 500
+MAX_GUESTS = 24
+"""Machines that run within others: virtual machines that are nodes, and containers of bundles."""
+
+
+def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
+    """Raise Unsupported for features and resource agents that hasim does not simulate in a running cluster.
+
+    An agent in ``stub_agents`` is allowed, as its stub acts for it. So is an agent that is not installed on
+    ``machine``: as in a real cluster, its operations will fail. An OCF script that a user has written is allowed too.
+    """
+    for feature in find_unsupported_features(cib):
+        raise feature
+    for primitive in list_primitives(cib):
+        names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+        agent = find_agent(*names, stub_agents)
+        is_unknown = not read_agent_script(machine.files, *names[1:]) if isinstance(agent, ScriptAgent) else not agent
+        if is_unknown and _is_installed(primitive, machine):
+            full = ":".join(name for name in names if name)
+            raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
+
+
+def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
+    """Return the features that the scheduler supports but no running cluster does."""
+    yield from _check_instance_count(cib)
+
+
+def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
+    """Too many instances: the scheduler would need minutes for each decision."""
+    for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
+        if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
+            yield Unsupported(
+                f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
+            )
+    clones = [element for element in cib.resources.children if element.tag in ("clone", "master")]
+    single = sum(
+        1
+        for element in cib.resources.children
+        if element.tag not in ("clone", "master")
+        for _ in _iter_primitives(element)
+    )
+    if (
+        single + sum(_get_clone_max(cib, clone) * len(list(_iter_primitives(clone))) for clone in clones)
+        > MAX_INSTANCES
+    ):
+        yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
+    if _count_guests(cib) > MAX_GUESTS:
+        yield Unsupported(f"more than {MAX_GUESTS} instances of bundles and virtual machines in a running cluster")
+
+
+def _count_guests(cib: Cib) -> int:
+    """Return how many machines the configuration may start within others."""
+    counts = [element.get("replicas") or element.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
+             for element in bundle.children if element.get("image") is not None]  # fmt: skip
+    guests = sum(
+        1 for element in cib.resources.walk() if element.tag == "nvpair" and element.get("name") == "remote-node"
+    )
+    return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in counts)
+
+
+def _iter_primitives(resource: Element) -> Iterator[Element]:
+    return (element for element in resource.walk() if element.tag == "primitive")
+
+
+def _get_clone_max(cib: Cib, clone: Element) -> int:
+    """Return the highest clone-max that may apply to a clone; by default the number of nodes."""
+    places = [cib.configuration.first("rsc_defaults"), clone]
+    pairs = (pair for place in places if place is not None for pair in place.walk() if pair.get("name") == "clone-max")
+    limits = [int(text[:9]) for pair in pairs if (text := pair.get("value") or "").isdecimal()]
+    return max(limits, default=len(cib.nodes.all("node")))
+
+
+def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
+    """Return the path of an agent's file on a machine; None for a standard whose agents are not files."""
+    if agent_class == "ocf":
+        return f"{AGENT_DIRECTORY}/{provider}/{type_}"
+    return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
+
+
+def _is_installed(primitive: Element, machine: Machine) -> bool:
+    """Return whether a real cluster would find the agent; those that are not files are assumed to be installed."""
+    names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    path = get_agent_path(*names)
+    return path is None or machine.find_file(path) is not None

@@ -1,0 +1,82 @@
+"""The world extended with cluster software, in its frozen and mutable forms."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from hasim.cluster.daemons.daemon_state import NodeDaemonStates
+from hasim.cluster.sbd.disk import SbdDisk
+from hasim.linux import mutable_world, world
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedFailure:
+    """A failure in an operation's history: exit status, execution status, exit reason and duration."""
+
+    rc: int
+    status: int
+    reason: str
+    exec_ms: int
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedStatus:
+    """Facts about real machines from a recorded status that the simulation cannot find out; a clean-up removes them.
+
+    ``failures`` has operations, as (node, resource, operation), that fail each time; ``promotion`` has each resource's
+    promotion scores by node; ``attributes`` has the transient attributes by (node, name).
+    """
+
+    failures: Mapping[tuple[str, str, str], ImportedFailure] = field(default_factory=dict)
+    promotion: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    attributes: Mapping[tuple[str, str], str] = field(default_factory=dict)
+
+    def without(self, node: str, resource: str) -> ImportedStatus:
+        """Return the facts without those about a resource on a node, after its clean-up."""
+        failures = {key: failure for key, failure in self.failures.items() if key[:2] != (node, resource)}
+        scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
+        return ImportedStatus(failures, {**self.promotion, resource: scores}, self.attributes)
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class World(world.World):
+    """All machines with their cluster software.
+
+    ``stub_agents`` names the agents (such as ``ocf:heartbeat:galera``) that are replaced by a stub. ``imported_status``
+    holds the status that an imported cluster started from. ``disks`` maps paths to the shared SBD disks.
+    ``setup_transitions`` records the transitions that started the scenario's resources before time 0, and the
+    operations that failed in them. ``has_implicit_pcsd`` lets pcs reach every machine without pcsd or authentication.
+    """
+
+    stacks: Mapping[str, NodeDaemonStates] = field(default_factory=dict)
+    stub_agents: frozenset[str] = frozenset()
+    imported_status: ImportedStatus = ImportedStatus()
+    disks: Mapping[str, SbdDisk] = field(default_factory=dict)
+    setup_transitions: tuple[world.EventRecord, ...] = ()
+    has_implicit_pcsd: bool = False
+
+
+class Simulation(mutable_world.MutableWorld):
+    """The mutable form of a world with cluster software."""
+
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self.world: World = world
+        self.stub_agents = world.stub_agents
+        self.imported_status = world.imported_status
+        self.stacks: dict[str, NodeDaemonStates] = dict(world.stacks)
+        self.disks: dict[str, SbdDisk] = dict(world.disks)
+
+    def has_cluster_data(self, device: str) -> bool:
+        """Return whether a device was initialized for SBD."""
+        return device in self.disks and bool(self.disks[device].uuid)
+
+    def freeze(self, **more: Any) -> World:
+        """Return the current state as a frozen world."""
+        frozen = super().freeze(
+            stacks=dict(self.stacks), imported_status=self.imported_status, disks=dict(self.disks), **more
+        )
+        assert isinstance(frozen, World)
+        return frozen

@@ -1,0 +1,1 @@
+"""Nodes, quorum, resources, constraints, fail counts, and the scheduler."""

@@ -1,0 +1,141 @@
+"""Actions, the edges between them, and relations that have yet to become edges.
+
+Corresponds to `pcmk_action_t` and `order_actions` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import TYPE_CHECKING
+
+from hasim.core.roles import Requires
+from hasim.core.scheduler.actions.flags import OPTIONAL, PSEUDO, RUNNABLE
+
+if TYPE_CHECKING:
+    from hasim.cib.element import Element
+    from hasim.core.node import Node
+    from hasim.core.resource import Resource
+    from hasim.core.scheduler.reason import Reason
+
+
+class OrderingEdge:
+    """An edge between two actions as one of them stores it: the other action, and the flags of the edge.
+
+    Each of the two actions has a copy, because the one that comes second may drop or refine the flags.
+    """
+
+    __slots__ = ("action", "flags")
+
+    def __init__(self, action: Action, flags: int) -> None:
+        self.action = action
+        self.flags = flags
+
+
+@dataclass(slots=True, eq=False)
+class Action:
+    """An action that the cluster may have to run. Compared by identity; lists of edges have the oldest edge first."""
+
+    id: int
+    key: str
+    task: str
+    resource: Resource | None
+    node: Node | None
+    flags: int
+    interval: int = 0
+    """Milliseconds; 0 for a one-off."""
+    config: Element | None = None
+    """The configured operation, enabled or not."""
+    needs: Requires = Requires.NOTHING
+    meta: dict[str, str] = field(default_factory=dict)
+    """Options set while planning; they take precedence over the configuration."""
+    reason: Reason | None = None
+    priority: int = 0
+    cancel_task: str = ""
+    """The task of the recurring operation that is cancelled."""
+    required_runnable: int = 0
+    """How many of its predecessors must be runnable (edges with MIN_RUNNABLE); 0 = the action does not count them."""
+    runnable_count: int = 0
+    before: list[OrderingEdge] = field(default_factory=list)
+    after: list[OrderingEdge] = field(default_factory=list)
+    successors: dict[int, int] = field(default_factory=dict)
+    """The ids of the actions in `after`, each with the flags of all edges to it."""
+
+    @property
+    def optional(self) -> bool:
+        """Whether it need not be done."""
+        return bool(self.flags & OPTIONAL)
+
+    @property
+    def required(self) -> bool:
+        """Whether it has to be done."""
+        return not self.flags & OPTIONAL
+
+    @property
+    def runnable(self) -> bool:
+        """Whether it can be done."""
+        return bool(self.flags & RUNNABLE)
+
+    @property
+    def pseudo(self) -> bool:
+        """Whether it is a pseudo-action: a milestone that executes nothing."""
+        return bool(self.flags & PSEUDO)
+
+    def __repr__(self) -> str:
+        return f"<Action {self.id} {self.key} on {self.node.name if self.node else None}>"
+
+
+def connect(first: Action | None, then: Action | None, flags: int) -> bool:
+    """Add an edge; False if an action is missing or there is already an edge with any of these flags."""
+    if not flags or first is None or then is None:
+        return False
+    present = first.successors.get(then.id, 0)
+    if present & flags:
+        return False
+    first.successors[then.id] = present | flags
+    first.after.append(OrderingEdge(then, flags))
+    then.before.append(OrderingEdge(first, flags))
+    return True
+
+
+@dataclass(slots=True, eq=False)
+class PendingOrdering:
+    """An ordering of one action, or all actions of a resource with one key, before those of another resource."""
+
+    first_resource: Resource | None
+    first_key: str
+    first_action: Action | None
+    then_resource: Resource | None
+    then_key: str
+    then_action: Action | None
+    flags: int
+
+
+@lru_cache(maxsize=16_384)
+def operation_key(resource: str, task: str, interval: int = 0) -> str:
+    """Return the key of an operation, such as ``web_monitor_10000``."""
+    return f"{resource}_{task}_{interval}"
+
+
+def notify_key(resource: str, kind: str, task: str) -> str:
+    """Return the key of a notification, such as ``web_pre_notify_start_0``."""
+    return f"{resource}_{kind}_notify_{task}_0"
+
+
+def split_key(key: str) -> tuple[str, str, int]:
+    """(resource, task, interval in ms) of an operation key; the task is empty if `key` is not such a key.
+
+    >>> split_key("db:0_confirmed-post_notify_start_0")
+    ('db:0', 'confirmed-post_notify_start', 0)
+    """
+    head, _, interval = key.rpartition("_")
+    if not interval.isdecimal() or not head:
+        return key, "", 0
+    for double in ("migrate_to", "migrate_from"):
+        if head.endswith("_" + double):
+            return head[: -len(double) - 1], double, int(interval)
+    resource, _, task = head.rpartition("_")
+    for kind in ("confirmed-post_notify", "confirmed-pre_notify", "post_notify", "pre_notify"):
+        if resource.endswith("_" + kind):
+            return resource[: -len(kind) - 1], f"{kind}_{task}", int(interval)
+    return resource, task, int(interval)

@@ -1,0 +1,130 @@
+"""Planning the actions of groups, clones and bundles: those of their parts, and the pseudo-actions around them.
+
+Corresponds to `pcmk__create_instance_actions`, `pcmk__group_create_actions` and `pcmk__create_promotable_actions` in
+Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from hasim.cib.score import INFINITY
+from hasim.cib.value_parsing import is_true
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.scheduler.actions.flags import MIGRATABLE, OPTIONAL, PSEUDO, RUNNABLE
+from hasim.core.scheduler.actions.notify import CloneNotifications, create_notifications
+from hasim.core.scheduler.actions.primitive import create_primitive_actions
+
+if TYPE_CHECKING:
+    from hasim.core.scheduler.actions.action import Action
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+
+def create_actions(plan: ActionPlan, resource: Resource) -> None:
+    """Plan all actions of a resource and of its parts."""
+    if isinstance(resource, Primitive):
+        create_primitive_actions(plan, resource)
+    elif isinstance(resource, Group):
+        _create_group_actions(plan, resource)
+    elif isinstance(resource, Clone):
+        _create_clone_actions(plan, resource)
+    elif isinstance(resource, Bundle):
+        _create_bundle_actions(plan, resource)
+
+
+def get_pseudo_action(plan: ActionPlan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
+    """Return the pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
+    action = plan.get(resource, task, None, optional=optional)
+    action.flags |= PSEUDO | (RUNNABLE if runnable else 0)
+    return action
+
+
+def _create_group_actions(plan: ActionPlan, group: Group) -> None:
+    for member in group.children:
+        create_actions(plan, member)
+    tasks = ["start", "running", "stop", "stopped"]
+    if is_true(group.meta.get("promotable", "")):
+        tasks += ["demote", "demoted", "promote", "promoted"]
+    for task in tasks:
+        get_pseudo_action(plan, group, task, optional=True, runnable=True)
+
+
+@dataclass(slots=True)
+class _InstanceState:
+    """What the instances of a clone are about to do."""
+
+    active: bool = False
+    starting: bool = False
+    stopping: bool = False
+    restarting: bool = False
+
+
+def _update_instance_state(resource: Resource, state: _InstanceState) -> None:
+    for leaf in resource.leaves():
+        state.active = state.active or bool(leaf.active_on)
+        starting = any(a.task == "start" and a.flags & (OPTIONAL | RUNNABLE) == RUNNABLE for a in leaf.actions)
+        stopping = any(
+            a.task == "stop" and not a.flags & OPTIONAL and a.flags & (PSEUDO | RUNNABLE) for a in leaf.actions
+        )
+        state.starting = state.starting or starting
+        state.stopping = state.stopping or stopping
+        state.restarting = state.restarting or (starting and stopping)
+
+
+def _create_clone_actions(plan: ActionPlan, clone: Clone) -> None:
+    milestones = _create_instance_actions(plan, clone)
+    notifications = create_notifications(plan, clone, *milestones)
+    if clone.promotable:
+        _create_promotable_actions(plan, clone, notifications)
+
+
+def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action, Action, Action, Action]:
+    """Plan the actions of the instances, and the pseudo-actions start, running, stop and stopped of the whole."""
+    state = _InstanceState()
+    for child in clone.instances:
+        create_actions(plan, child)
+        _update_instance_state(child, state)
+    start = get_pseudo_action(plan, clone, "start", optional=not state.starting, runnable=True)
+    running = get_pseudo_action(plan, clone, "running", optional=not state.starting, runnable=False)
+    running.priority = INFINITY
+    if state.active or state.starting:
+        running.flags |= RUNNABLE
+    stop = get_pseudo_action(plan, clone, "stop", optional=not state.stopping, runnable=True)
+    stopped = get_pseudo_action(plan, clone, "stopped", optional=not state.stopping, runnable=True)
+    stopped.priority = INFINITY
+    if not state.restarting:
+        stop.flags |= MIGRATABLE
+    return start, running, stop, stopped
+
+
+def _create_bundle_actions(plan: ActionPlan, bundle: Bundle) -> None:
+    for replica in bundle.replicas:
+        for part in (replica.ip, replica.container, replica.connection):
+            if part is not None:
+                create_actions(plan, part)
+    _create_instance_actions(plan, bundle)
+    if bundle.inner is None:
+        return
+    create_actions(plan, bundle.inner)
+    if bundle.inner.promotable:
+        for task in ("promote", "promoted", "demote", "demoted"):
+            action = get_pseudo_action(plan, bundle, task, optional=True, runnable=True)
+            action.priority = INFINITY if task.endswith("ed") else 0
+
+
+def _create_promotable_actions(plan: ActionPlan, clone: Clone, notifications: CloneNotifications | None) -> None:
+    promoting = demoting = False
+    for child in clone.children:
+        create_actions(plan, child)
+        for leaf in child.leaves():
+            promoting = promoting or any(a.task == "promote" and a.required for a in leaf.actions)
+            demoting = demoting or any(a.task == "demote" and a.required for a in leaf.actions)
+    for task, done, needed in (("promote", "promoted", promoting), ("demote", "demoted", demoting)):
+        action = get_pseudo_action(plan, clone, task, optional=not needed, runnable=True)
+        complete = get_pseudo_action(plan, clone, done, optional=not needed, runnable=True)
+        complete.priority = INFINITY
+        if notifications is not None:
+            notifications.add(plan, clone, task, action, complete)
+    if notifications is not None:
+        notifications.order_promotions(clone)

@@ -1,0 +1,112 @@
+"""The flags of the actions of groups, clones and bundles, which follow from those of their parts.
+
+Corresponds to `pcmk__collective_action_flags` and `pcmk__group_action_flags` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.scheduler.actions.flags import OPTIONAL, PSEUDO, RUNNABLE
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.scheduler.actions.action import Action
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+COMPLETES = {"running": "start", "stopped": "stop", "promoted": "promote", "demoted": "demote"}
+"""Pseudo-actions that mark the completion of a task, and that task."""
+COMPLETION = {task: done for done, task in COMPLETES.items()}
+
+
+def task_of_member(member: Resource, task: str) -> str:
+    """The task of a member behind a task of its group, clone or bundle; for a primitive, ``start`` for ``running``."""
+    return COMPLETES.get(task, task) if isinstance(member, Primitive) else task
+
+
+def task_of_instance(action: Action) -> str:
+    """The task of the instances that a clone's action is about; for a notification, the task that it announces."""
+    task = action.task
+    if task in ("notify", "notified"):
+        task = action.key.rpartition("_notify_")[2].rpartition("_")[0]
+    assert action.resource is not None
+    instances = action.resource.instances
+    return task_of_member(instances[0], task) if instances else task
+
+
+def action_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
+    """The flags of an action; for a group, clone or bundle, those that follow from its parts on `node` (None: all)."""
+    if action.resource is None or isinstance(action.resource, Primitive):
+        return action.flags
+    return collective_flags(plan, action, node)
+
+
+def collective_flags(plan: ActionPlan, action: Action, node: Node | None) -> int:
+    """The flags that the parts of a group, clone or bundle give its action; some are also cleared in the action."""
+    resource = action.resource
+    if isinstance(resource, Group):
+        return _group_flags(plan, action, resource, node)
+    if isinstance(resource, Clone):
+        return _flags_of(plan, action, resource.children, task_of_instance(action), node)
+    if isinstance(resource, Bundle):
+        return _bundle_flags(plan, action, resource, node)
+    return action.flags
+
+
+_INSIDE = frozenset({"notify", "notified", "promote", "promoted", "demote", "demoted"})
+"""Tasks of a bundle that concern the bundled resource rather than the containers."""
+
+
+def _bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: Node | None) -> int:
+    if bundle.inner is not None and action.task in _INSIDE:
+        instances = bundle.inner.children
+    else:
+        instances = bundle.instances
+    task = task_of_member(instances[0], action.task) if instances else action.task
+    return _flags_of(plan, action, instances, task, node)
+
+
+def _group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
+    flags = OPTIONAL | RUNNABLE | PSEUDO
+    task = COMPLETES.get(action.task, action.task)
+    for member in group.children:  # all are primitives
+        part = plan.newest(member, task, node)
+        if part is None:
+            if task not in ("stop", "demote"):
+                flags &= ~RUNNABLE
+            continue
+        if not part.flags & OPTIONAL:
+            flags &= ~OPTIONAL
+            action.flags &= ~OPTIONAL
+        if task != action.task and flags & RUNNABLE and not part.flags & RUNNABLE:
+            flags &= ~RUNNABLE
+            action.flags &= ~RUNNABLE
+    return flags
+
+
+def _flags_of(plan: ActionPlan, action: Action, instances: list[Resource], task: str, node: Node | None) -> int:
+    flags = OPTIONAL | PSEUDO
+    for instance in instances:
+        instance_node = node if isinstance(instance, Primitive) else None
+        part = plan.newest(instance, task, instance_node)
+        if part is None:
+            continue
+        part_flags = action_flags(plan, part, node)
+        if not part_flags & OPTIONAL:
+            flags &= ~OPTIONAL
+            action.flags &= ~OPTIONAL
+        flags |= part_flags & RUNNABLE
+    if not flags & RUNNABLE and node is None:
+        action.flags &= ~RUNNABLE
+    return flags
+
+
+def flags_for_ordering(plan: ActionPlan, action: Action, node: Node | None) -> int:
+    """Return the flags of an action as an ordering with an action on `node` sees them."""
+    if action.resource is None or isinstance(action.resource, Primitive):
+        return action.flags
+    flags = collective_flags(plan, action, None)
+    if node is None or not isinstance(action.resource, (Clone, Bundle)):
+        return flags
+    return collective_flags(plan, action, node) | (flags & RUNNABLE)

@@ -1,0 +1,240 @@
+"""Responding to changes of the configuration since operations were run: cancel, clean up, reload or restart.
+
+Corresponds to `pcmk__handle_rsc_config_changes` and `pcmk__rsc_agent_changed` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import TYPE_CHECKING
+
+from hasim.cib.value_parsing import parse_boolean
+from hasim.core.failcount import fail_count
+from hasim.core.resource import Clone, Primitive
+from hasim.core.scheduler.actions.action import operation_key
+from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
+from hasim.core.scheduler.actions.plan import set_reason
+from hasim.core.scheduler.actions.recurring import cancel_action
+from hasim.core.scheduler.actions.requested import clear_failcount
+from hasim.core.scheduler.actions.unfencing import trigger_unfencing
+from hasim.core.scheduler.configured_operations import find_operation
+from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host, operation_parameters
+from hasim.core.scheduler.reason import Reason, ReasonKind
+
+if TYPE_CHECKING:
+    from hasim.cib.element import Element
+    from hasim.cib.status import HistoryEntry
+    from hasim.core.node import Node
+    from hasim.core.scheduler.actions.plan import ActionPlan
+    from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
+
+_CHECKED = frozenset({"monitor", "start", "promote", "migrate_from"})
+_STARTED_BY = frozenset({"migrate_from", "promote"})
+DEFINITION_CHANGE = Reason(ReasonKind.DEFINITION)
+
+
+class DigestComparison(Enum):
+    """How a recorded operation's parameters compare with those it would have now."""
+
+    NONE = auto()
+    RESTART = auto()
+    """A change that the agent cannot adopt without a restart."""
+    ALL = auto()
+    """A change that may be reloadable, or no digest to compare with."""
+
+
+def handle_changes(plan: ActionPlan) -> None:
+    """Compare the histories of all nodes that are available or in maintenance with the configuration."""
+    known = _by_recorded_name(plan.cluster)
+    histories: dict[Node, list[ResourceHistory]] = {}
+    for history in plan.cluster.histories:
+        histories.setdefault(history.node, []).append(history)
+    for node in plan.cluster.nodes:
+        if not (node.maintenance or node.available):
+            continue
+        for history in histories.get(node, ()):
+            if history.operations:
+                for resource in reversed(known.get(history.element.id, ())):
+                    _compare_history(plan, resource, node, history)
+
+
+def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
+    """Return the primitives that a history under each name may belong to, in list order."""
+    by_name: dict[str, list[Primitive]] = {}
+    for leaf in cluster.leaves():
+        for name in {leaf.id, leaf.history_name or leaf.id}:
+            by_name.setdefault(name, []).append(leaf)
+    return by_name
+
+
+def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history: ResourceHistory) -> None:
+    if resource.removed:
+        if not (isinstance(resource.top, Clone) and not resource.unique):
+            clean_up(plan, resource, node, optional=False)
+        return
+    changed = _agent_changed(resource, history.element)
+    if changed and resource.is_fence_device and plan.cluster.unfencing_used:
+        trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_DEFINITION))
+    if node not in resource.active_on:
+        if changed:
+            clean_up(plan, resource, node, optional=False)
+        return
+    if changed:
+        plan.get(resource, "stop", node, optional=False)
+        plan.start_pending.add(resource)
+        clean_up(plan, resource, node, optional=False)
+    if history.start_index < history.stop_index:
+        return
+    for operation in history.sorted_operations[max(history.start_index, 0) :]:
+        _compare_operation(plan, resource, node, operation)
+
+
+def _agent_changed(resource: Primitive, history: Element) -> bool:
+    recorded = history.attributes
+    return resource.agent != (recorded.get("class", ""), recorded.get("provider", ""), recorded.get("type", ""))
+
+
+def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
+        _cancel(plan, resource, node, operation)
+    elif operation.interval_ms > 0 or operation.operation in _CHECKED:
+        if is_addressed_by_host(resource):  # not known before its container is assigned
+            plan.deferred.append((resource, node, operation))
+        else:
+            _check(plan, resource, node, operation)
+
+
+def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    if _react_to_change(plan, resource, node, operation) and fail_count(resource, node).count:
+        clear_failcount(plan, resource, node)
+
+
+def handle_deferred(plan: ActionPlan) -> None:
+    """Compare the operations that could be compared only after the assignment of resources (`ActionPlan.deferred`)."""
+    for resource, node, operation in plan.deferred:
+        _check(plan, resource, node, operation)
+
+
+def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: bool) -> None:
+    """Plan the deletion of a resource's history on a node, after its stop there."""
+    if resource.failed or node.unclean or not node.online:
+        return
+    plan.get(resource, "delete", node, optional=optional)
+    flags = FIRST_IMPLIES_THEN if optional else ORDERED
+    plan.order_tasks(resource, "stop", resource, "delete", flags)
+    plan.order_tasks(resource, "delete", resource, "start", flags)
+
+
+def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
+    cancel.meta["call_id"] = str(operation.call_id)
+    plan.order(resource, operation_key(resource.id, "stop"), resource, cancel, ORDERED)
+
+
+def _react_to_change(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+    """Respond to a change in the definition of a recorded operation; return whether there was one."""
+    task, interval = operation.operation, operation.interval_ms
+    if interval > 0 and not _is_configured(resource, task, interval):
+        values = plan.cluster.options.values
+        if parse_boolean(values.get("cancel-removed-actions", values.get("stop-orphan-actions"))) is not False:
+            _cancel(plan, resource, node, operation)
+        return True
+    change = compare_digests(resource, node, operation)
+    if change is DigestComparison.NONE:
+        return False
+    if plan.sanitized and _only_private_changed(resource, node, operation):
+        return False
+    _apply_change(plan, resource, node, operation, change)
+    return True
+
+
+def _apply_change(
+    plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry, change: DigestComparison
+) -> None:
+    task, interval = operation.operation, operation.interval_ms
+    fence_device = resource.is_fence_device and plan.cluster.unfencing_used
+    if change is DigestComparison.ALL and interval > 0:
+        if fence_device:
+            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RESCHEDULED))
+        plan.get(resource, task, node, optional=True, interval=interval).flags |= RESCHEDULE
+    elif change is DigestComparison.ALL and "op-restart-digest" in operation.other:
+        if fence_device:
+            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RELOADED))
+        reload(plan, resource, node)
+    else:
+        if fence_device:
+            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_PARAMETERS))
+        _force_restart(plan, resource, task, interval)
+
+
+def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
+    op = find_operation(resource, task, interval)
+    return op is not None and parse_boolean(op.get("enabled")) is not False
+
+
+def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
+    """Return how the parameters recorded with an operation compare with those it would have now."""
+    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    recurring = operation.interval_ms > 0
+    restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
+    if restart_digest is not None:
+        listed = operation.other.get("op-force-restart")
+        only = listed.split() if listed is not None else None
+        if parameter_digest(values, recurring=recurring, only=only) != restart_digest:
+            return DigestComparison.RESTART
+    if digest is None:
+        return DigestComparison.ALL
+    if parameter_digest(values, recurring=recurring) == digest:
+        return DigestComparison.NONE
+    return (
+        DigestComparison.RESTART if not recurring and _has_own_parameters(resource, operation) else DigestComparison.ALL
+    )
+
+
+def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
+    op = find_operation(resource, operation.operation, operation.interval_ms)
+    return op is not None and any(pairs.children for pairs in op.all("instance_attributes"))
+
+
+def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+    secure = operation.other.get("op-secure-digest")
+    if secure is None:
+        return False
+    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    hidden = (operation.other.get("op-secure-params") or "").split()
+    if resource.is_fence_device:  # only the fencer uses these, not the agent
+        hidden += [name for name in values if name.startswith("pcmk_")]
+    return parameter_digest(values, without=hidden) == secure
+
+
+def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: int) -> None:
+    if task in _STARTED_BY or (task == "monitor" and not interval):
+        task = "start"
+    action = plan.get(resource, task, None, optional=False, interval=interval)
+    set_reason(action, DEFINITION_CHANGE, overwrite=True)
+
+
+def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
+    """Plan a reload, by which the agent adopts changed parameters without a restart."""
+    if not resource.managed or resource.failed:
+        return
+    if resource.start_pending or resource in plan.start_pending:
+        plan.get(resource, "stop", node, optional=False)
+        return
+    plan.reloading.add(resource)
+    action = plan.get(resource, "reload-agent", node, optional=False)
+    set_reason(action, DEFINITION_CHANGE)
+    for task in ("stop", "demote"):
+        plan.order(None, action, resource, operation_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
+
+
+def clear_removed_failcounts(plan: ActionPlan) -> None:
+    """Clear the fail counts of removed resources."""
+    for resource in plan.cluster.resources:
+        if not resource.removed or not isinstance(resource, Primitive):
+            continue
+        for node in plan.cluster.nodes:
+            if node.online and fail_count(resource, node).count:
+                action = clear_failcount(plan, resource, node)
+                plan.order(resource, action, resource, operation_key(resource.id, "stop"), ORDERED)

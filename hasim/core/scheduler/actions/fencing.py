@@ -1,0 +1,178 @@
+"""Planning the fencing and the shutdown of nodes, and ordering other actions around them.
+
+Corresponds to `pe_fence_op`, `pcmk__order_vs_fence`, `pcmk__new_shutdown_action` and `pcmk__fence_guest` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.cib.duration import parse_duration, to_seconds
+from hasim.cib.value_parsing import is_true
+from hasim.core.node import NodeKind
+from hasim.core.resource import Primitive
+from hasim.core.roles import Requires, Role
+from hasim.core.scheduler.actions.action import connect, operation_key
+from hasim.core.scheduler.actions.flags import (
+    FIRST_IMPLIES_THEN,
+    GUEST_ALLOWED,
+    OPTIONAL,
+    ORDERED,
+    PSEUDO,
+    RUNNABLE,
+    UNRUNNABLE_FIRST_BLOCKS,
+)
+from hasim.core.scheduler.actions.notify import notify_fencing
+from hasim.core.scheduler.actions.plan import set_reason
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.unclean_nodes import can_fence
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.scheduler.actions.action import Action
+    from hasim.core.scheduler.actions.plan import ActionPlan
+    from hasim.core.scheduler.working_set import WorkingSet
+
+
+def fence_and_shut_down(plan: ActionPlan) -> None:
+    """Plan the fencing of unclean nodes and the shutdown of nodes that requested it, that of the DC last."""
+    cluster = plan.cluster
+    any_managed = any(leaf.managed for leaf in cluster.leaves())
+    dc_down: Action | None = None
+    dc_fenced = False
+    fences: list[Action] = []
+    shutdowns: list[Action] = []
+    for node in cluster.nodes:
+        if node.is_guest:
+            if node.needs_reset and any_managed and can_fence(cluster, node):
+                _fence_guest(plan, node)
+            continue
+        if node.unclean and any_managed and can_fence(cluster, node):
+            fence = plan.fence_action(node, optional=False)
+            set_reason(fence, Reason(ReasonKind.UNCLEAN))
+            _order_around_fencing(plan, node, fence)
+            if node.is_dc:
+                dc_down, dc_fenced = fence, True
+            else:
+                if not cluster.options.concurrent_fencing and fences:
+                    connect(fences[-1], fence, ORDERED)
+                fences.append(fence)
+        elif not node.is_remote and node.online and node.shutting_down:
+            shutdown = _shutdown(plan, node)
+            if node.is_dc:
+                dc_down = shutdown
+            else:
+                shutdowns.append(shutdown)
+    if dc_down is not None:
+        _order_dc_last(plan, dc_down, fences, shutdowns, dc_fenced=dc_fenced)
+
+
+def _fence_guest(plan: ActionPlan, node: Node) -> None:
+    """Plan the fencing of a guest node: a pseudo-action after the stop of its launcher, which does the work."""
+    connection, launcher = node.connection, node.launcher
+    stop = plan.newest(launcher, "stop") if launcher is not None else None
+    restarts = launcher is not None and plan.newest(launcher, "start") is not None
+    fence = plan.fence_action(
+        node, optional=False, reason=Reason(ReasonKind.GUEST_UNCLEAN), operation="reboot" if restarts else "off"
+    )
+    fence.flags |= PSEUDO | RUNNABLE
+    if stop is not None and stop.flags & PSEUDO and stop.node is not None:
+        host_fenced = plan.fence_action(stop.node, optional=False)
+        connect(host_fenced, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
+    elif stop is not None:
+        connect(stop, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
+    elif connection is not None:  # it may be active after all: its launcher is probed before the connection stops
+        connect(plan.newest(connection, "stop"), fence, ORDERED)
+    _order_around_fencing(plan, node, fence)
+
+
+def _order_dc_last(
+    plan: ActionPlan, dc_down: Action, fences: list[Action], shutdowns: list[Action], *, dc_fenced: bool
+) -> None:
+    if not dc_fenced:
+        for shutdown in reversed(shutdowns):
+            connect(shutdown, dc_down, ORDERED)
+    waited = reversed(fences) if plan.cluster.options.concurrent_fencing else fences[-1:]
+    for fence in waited:
+        connect(fence, dc_down, ORDERED)
+
+
+def _shutdown(plan: ActionPlan, node: Node) -> Action:
+    """Return the shutdown of a node, after all stops there."""
+    action = plan.get(None, "do_shutdown", node, optional=False, key=f"do_shutdown-{node.name}")
+    action.meta["op_no_wait"] = "true"
+    for stop in reversed(list(plan.actions)):
+        resource = stop.resource
+        if not isinstance(resource, Primitive) or stop.task != "stop" or stop.node is not node:
+            continue
+        if resource.maintenance or node.maintenance or not (resource.managed or resource.blocked):
+            continue
+        stop.flags &= ~OPTIONAL
+        plan.order(resource, stop, None, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
+    return action
+
+
+def _order_around_fencing(plan: ActionPlan, node: Node, fence: Action) -> None:
+    for leaf in plan.cluster.leaves():
+        if leaf.managed:
+            _order_starts(leaf, node, fence)
+            _order_ends(plan, leaf, node, fence)
+
+
+def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
+    for action in reversed(leaf.actions):
+        if action.needs is Requires.FENCING:
+            connect(fence, action, ORDERED)
+        elif action.needs is Requires.QUORUM and action.task == "start":
+            if node in leaf.scores and node not in leaf.known_on:
+                connect(fence, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
+
+
+def _order_ends(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
+    """Make pseudo-actions of the stops and demotes on a fenced node, because the fencing implies them."""
+    implicit = leaf.needs_fencing or node.is_guest
+    top = leaf.top
+    for stop in list(plan.find_exact(leaf, operation_key(leaf.id, "stop"), node)):
+        stop.flags |= PSEUDO | RUNNABLE
+        if implicit:
+            if leaf.bundle is None:  # in a bundle, only the stop of the whole waits
+                connect(fence, stop, GUEST_ALLOWED)
+            collective = plan.newest(top, "stop")
+            if collective is not None:
+                connect(fence, collective, GUEST_ALLOWED)
+        if is_true(leaf.meta.get("notify")):
+            notify_fencing(plan, stop, fence)
+    for demote in list(plan.find_exact(leaf, operation_key(leaf.id, "demote"), node)):
+        if not node.online or node.unclean or leaf.failed:
+            demote.flags |= PSEUDO | RUNNABLE
+            if implicit and leaf.bundle is None:
+                connect(fence, demote, GUEST_ALLOWED | ORDERED)
+
+
+def priority_fencing_delay(cluster: WorkingSet) -> int:
+    """Return the configured delay in seconds, 0 for none."""
+    return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
+
+
+def delay_for(cluster: WorkingSet, target: Node) -> int:
+    """Seconds by which the fencing of a node is to be delayed.
+
+    There is a delay only for a node with the highest priority, only if this partition has no majority of the nodes,
+    and only if the nodes have different priorities.
+    """
+    if target.online or target.kind is not NodeKind.CLUSTER:
+        return 0
+    members = [node for node in cluster.nodes if node.kind is NodeKind.CLUSTER]
+    priorities = {node: compute_node_priority(node) for node in members}
+    highest = max(priorities.values(), default=0)
+    if sum(node.online for node in members) > len(members) // 2:
+        return 0
+    if highest == min(priorities.values(), default=0) or priorities[target] < highest:
+        return 0
+    return priority_fencing_delay(cluster)
+
+
+def compute_node_priority(node: Node) -> int:
+    """Return the sum of the priorities of the resources active on a node; a promoted instance counts one more."""
+    active = [leaf for leaf in node.running if isinstance(leaf, Primitive) and not leaf.failed]
+    return sum(leaf.priority + (leaf.priority != 0 and leaf.role is Role.PROMOTED) for leaf in active)

@@ -1,0 +1,101 @@
+"""Live migration: moving an active resource without stopping it, and adapting orderings to that.
+
+Corresponds to `pcmk__rsc_can_migrate`, `pcmk__create_migration_actions`, `pcmk__abort_dangling_migration` and
+`pcmk__order_migration_equivalents` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.core.scheduler.actions.action import PendingOrdering, operation_key
+from hasim.core.scheduler.actions.flags import (
+    FIRST_ELSE_THEN,
+    IF_FIRST_UNMIGRATABLE,
+    MIGRATABLE,
+    ORDERED,
+    PSEUDO,
+    UNMIGRATABLE_THEN_BLOCKS,
+)
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.resource import Primitive, Resource
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+
+def can_migrate(plan: ActionPlan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
+    """Return whether a resource that moves can be migrated live."""
+    if current is None or target is None or current.unclean or target.unclean:
+        return False
+    starting = resource.start_pending or resource in plan.start_pending
+    return resource.allow_migrate and resource.managed and not resource.failed and not starting
+
+
+def create_migration(plan: ActionPlan, resource: Primitive, current: Node, target: Node) -> None:
+    """Turn the stop and start of a moving resource into a live migration."""
+    start = plan.get(resource, "start", target, optional=True)
+    stop = plan.get(resource, "stop", current, optional=True)
+    partial = resource.partial_target is not None
+    migrate_to = None if partial else plan.get(resource, "migrate_to", current, optional=start.optional)
+    migrate_from = plan.get(resource, "migrate_from", target, optional=start.optional)
+    start.flags |= MIGRATABLE | PSEUDO
+    stop.flags |= MIGRATABLE
+    migrate_from.flags |= MIGRATABLE
+    meta = {"migrate_source": current.name, "migrate_target": target.name}
+    migrate_from.meta |= meta
+    if migrate_to is None:
+        migrate_from.needs = start.needs
+        plan.order_tasks(resource, "monitor", resource, "migrate_from", ORDERED)
+    else:
+        migrate_to.flags |= MIGRATABLE
+        migrate_to.needs = start.needs
+        migrate_to.meta |= meta
+        if not resource.is_remote_connection:
+            migrate_to.meta["record-pending"] = "true"
+        plan.order_tasks(resource, "monitor", resource, "migrate_to", ORDERED)
+        plan.order_tasks(resource, "migrate_to", resource, "migrate_from", ORDERED | UNMIGRATABLE_THEN_BLOCKS)
+    plan.order_tasks(resource, "migrate_from", resource, "stop", ORDERED | UNMIGRATABLE_THEN_BLOCKS)
+    plan.order_tasks(resource, "migrate_from", resource, "start", ORDERED | UNMIGRATABLE_THEN_BLOCKS | FIRST_ELSE_THEN)
+
+
+def add_migration_orderings(plan: ActionPlan, relation: PendingOrdering, first: Resource, then: Resource) -> None:
+    """Add the relations that correspond to `relation` if its resources are migrated rather than stopped and started."""
+    if first.contains(then) or then.contains(first):
+        return
+    step = (_task(relation.first_key, first, relation), _task(relation.then_key, then, relation, then=True))
+    if step == ("start", "start"):
+        _order_migration_starts(plan, first, then)
+    elif step == ("stop", "stop") and then.allow_migrate:
+        _before_migration(plan, first, "stop", then, _unless_migrated(first))
+    elif step == ("promote", "start") and then.allow_migrate:
+        plan.order_tasks(first, "promote", then, "migrate_to", ORDERED)
+    elif step == ("demote", "stop") and then.allow_migrate:
+        _before_migration(plan, first, "demote", then, ORDERED)
+
+
+def _task(key: str, resource: Resource, relation: PendingOrdering, *, then: bool = False) -> str:
+    action = relation.then_action if then else relation.first_action
+    if action is not None:
+        return action.task
+    for task in ("start", "stop", "promote", "demote"):
+        if key == operation_key(resource.id, task):
+            return task
+    return ""
+
+
+def _order_migration_starts(plan: ActionPlan, first: Resource, then: Resource) -> None:
+    if first.allow_migrate and then.allow_migrate:
+        plan.order_tasks(first, "migrate_from", then, "migrate_to", ORDERED)
+    if then.allow_migrate:
+        plan.order_tasks(first, "start", then, "migrate_to", _unless_migrated(first))
+
+
+def _unless_migrated(first: Resource) -> int:
+    return ORDERED | (IF_FIRST_UNMIGRATABLE if first.allow_migrate else 0)
+
+
+def _before_migration(plan: ActionPlan, first: Resource, task: str, then: Resource, flags: int) -> None:
+    plan.order_tasks(first, task, then, "migrate_to", flags)
+    if then.partial_target is not None:
+        plan.order_tasks(first, task, then, "migrate_from", flags)

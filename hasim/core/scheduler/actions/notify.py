@@ -1,0 +1,287 @@
+"""Notifications: the instances of a clone are informed before and after one of them changes its state.
+
+Corresponds to `pe__action_notif_pseudo_ops` and `pe__create_action_notifications` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from hasim.cib.score import INFINITY
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.action import Action, connect, notify_key
+from hasim.core.scheduler.actions.collective_flags import collective_flags
+from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL, ORDERED, PSEUDO, RUNNABLE
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.resource import Clone, Primitive, Resource
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+
+@dataclass(slots=True, eq=False)
+class NotifyActions:
+    """The pseudo-actions around the notifications before a task of a clone and after its completion."""
+
+    task: str
+    pre: Action
+    pre_done: Action
+    post: Action
+    post_done: Action
+
+    def milestones(self) -> tuple[Action, Action, Action, Action]:
+        """Return all four, in the order of their creation."""
+        return self.pre, self.pre_done, self.post, self.post_done
+
+
+@dataclass(slots=True, eq=False)
+class CloneNotifications:
+    """The announcements of one clone, by task."""
+
+    by_task: dict[str, NotifyActions] = field(default_factory=dict)
+
+    def add(self, plan: ActionPlan, clone: Resource, task: str, action: Action, complete: Action) -> None:
+        """Create the announcement for a task of the clone."""
+        self.by_task[task] = create_notify_actions(plan, clone, task, action, complete)
+
+    def order_promotions(self, clone: Resource) -> None:
+        """Order the notifications of promotions after all others, and those of starts and stops after demotions."""
+        known = self.by_task
+        for task in ("start", "stop", "demote"):
+            if task in known:
+                connect(known[task].post_done, known["promote"].pre, ORDERED)
+        connect(known["demote"].post_done, known["start"].pre, ORDERED)
+        connect(known["demote"].post_done, known["stop"].pre, ORDERED)
+
+
+def create_notifications(
+    plan: ActionPlan, clone: Clone, start: Action, running: Action, stop: Action, stopped: Action
+) -> CloneNotifications | None:
+    """Create the announcements for starts and stops if the clone has notifications enabled; else None."""
+    if not clone.notify:
+        return None
+    notifications = CloneNotifications()
+    notifications.add(plan, clone, "start", start, running)
+    notifications.add(plan, clone, "stop", stop, stopped)
+    connect(notifications.by_task["stop"].post_done, notifications.by_task["start"].pre, ORDERED)
+    plan.notifications[clone] = notifications
+    return notifications
+
+
+def create_notify_actions(
+    plan: ActionPlan, resource: Resource, task: str, action: Action | None, complete: Action
+) -> NotifyActions:
+    """Create the pseudo-actions for the notifications before `action` (if given) and after `complete`."""
+    pre = pre_done = None
+    if action is not None:
+        pre = _create_pseudo_action(plan, resource, "pre", "notify", action.task, action)
+        pre.flags |= RUNNABLE
+        pre_done = _create_pseudo_action(plan, resource, "confirmed-pre", "notified", action.task, action)
+        pre_done.flags |= RUNNABLE
+        for milestone in (pre, pre_done):
+            milestone.meta |= {"notify_type": "pre", "notify_operation": task}
+        connect(pre, pre_done, ORDERED)
+        connect(pre_done, action, ORDERED)
+    post = _create_pseudo_action(plan, resource, "post", "notify", complete.task, complete)
+    post_done = _create_pseudo_action(plan, resource, "confirmed-post", "notified", complete.task, complete)
+    for milestone in (post, post_done):
+        milestone.priority = INFINITY
+        milestone.flags = (milestone.flags & ~RUNNABLE) | (complete.flags & RUNNABLE)
+        milestone.meta |= {"notify_type": "post", "notify_operation": task}
+    connect(complete, post, FIRST_IMPLIES_THEN)
+    connect(post, post_done, FIRST_IMPLIES_THEN)
+    if pre_done is not None:
+        connect(pre_done, post, ORDERED)
+    return NotifyActions(task, pre or post, pre_done or post_done, post, post_done)
+
+
+def _create_pseudo_action(
+    plan: ActionPlan, resource: Resource, kind: str, task: str, about: str, like: Action
+) -> Action:
+    key = notify_key(resource.id, kind, about)
+    action = plan.get(resource, task, None, optional=like.optional, key=key)
+    action.flags |= PSEUDO
+    action.meta |= {"notify_key_type": kind, "notify_key_operation": about}
+    return action
+
+
+# the notifications of single instances, made when the graph is built
+
+
+_LISTS = ("inactive", "active", "unpromoted", "promoted", "start", "stop", "promote", "demote")
+
+
+@dataclass(slots=True)
+class _NotifyEntry:
+    resource: Primitive
+    node: Node | None
+
+
+@dataclass(slots=True)
+class _NotifyData:
+    """The primitives of a clone by present role and by planned task, as notifications report them."""
+
+    lists: dict[str, list[_NotifyEntry]] = field(default_factory=lambda: {name: [] for name in _LISTS})
+
+    def add(self, name: str, resource: Primitive, node: Node | None) -> None:
+        self.lists[name].append(_NotifyEntry(resource, node))
+
+
+_TASKS = ("start", "stop", "promote", "demote")
+_SPELLINGS = (
+    ("stop", ("stop",)),
+    ("start", ("start",)),
+    ("demote", ("demote",)),
+    ("promote", ("promote",)),
+    ("active", ("active",)),
+    ("unpromoted", ("unpromoted", "slave")),
+    ("promoted", ("promoted", "master")),
+)
+
+
+def send_notifications(plan: ActionPlan, clone: Clone) -> None:
+    """Plan the notifications that the instances of a clone get in this transition."""
+    for action in list(clone.actions):
+        collective_flags(plan, action, None)
+    notifications = plan.notifications.get(clone)
+    if notifications is None:
+        return
+    for task in _TASKS:
+        announcement = notifications.by_task.get(task)
+        if announcement is not None:
+            _send(plan, clone, announcement)
+
+
+def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
+    """Plan the notifications that an instance was stopped by fencing."""
+    instance = stop.resource
+    assert instance is not None
+    announcement = create_notify_actions(plan, instance, "stop", None, fencing)
+    census = _collect_notify_data(instance)
+    keys = {name: value for name, value in _keys(plan, instance, census).items() if name.startswith("notify_stop_")}
+    for leaf in instance.top.leaves():
+        _notify_instances(plan, leaf, announcement, census, keys)
+
+
+def _send(plan: ActionPlan, clone: Resource, announcement: NotifyActions) -> None:
+    census = _collect_notify_data(clone)
+    keys = _keys(plan, clone, census)
+    if census.lists[announcement.task]:
+        for milestone in announcement.milestones():
+            milestone.flags &= ~OPTIONAL
+    for leaf in clone.leaves():
+        _notify_instances(plan, leaf, announcement, census, keys)
+
+
+def _collect_notify_data(collective: Resource) -> _NotifyData:
+    census = _NotifyData()
+    for leaf in collective.leaves():
+        node = leaf.active_on[0] if leaf.active_on else None
+        if leaf.role is Role.STOPPED:
+            census.add("inactive", leaf, None)
+        else:
+            census.add("active", leaf, node)
+            if leaf.role is Role.UNPROMOTED:
+                census.add("unpromoted", leaf, node)
+            elif leaf.role is Role.PROMOTED:
+                census.add("promoted", leaf, node)
+        for action in reversed(leaf.actions):
+            if action.optional or action.node is None:
+                continue
+            if action.task in _TASKS and (action.runnable or (action.task == "stop" and action.node.unclean)):
+                census.add(action.task, leaf, action.node)
+    return census
+
+
+def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
+    """Return the names of the resources and of their nodes, each once, in the order of their ids."""
+    ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
+    resources: list[str] = []
+    nodes: list[str] = []
+    last = ""
+    for entry in ordered:
+        if entry.resource.id == last:
+            continue
+        last = entry.resource.id
+        resources.append(last)
+        if entry.node is not None:
+            nodes.append(entry.node.name)
+    return " ".join(resources) or " ", " ".join(nodes) or " "
+
+
+def _keys(plan: ActionPlan, collective: Resource, census: _NotifyData) -> dict[str, str]:
+    keys: dict[str, str] = {}
+    for name, spellings in _SPELLINGS:
+        resources, nodes = _pair(census.lists[name])
+        for spelling in spellings:
+            keys[f"notify_{spelling}_resource"] = resources
+            keys[f"notify_{spelling}_uname"] = nodes
+    keys["notify_inactive_resource"] = _pair(census.lists["inactive"])[0]
+    allowed = sorted((entry.node for entry in collective.scores.values()), key=lambda node: node.name)
+    keys["notify_available_uname"] = " ".join(node.name for node in allowed) or " "
+    keys["notify_all_uname"] = " ".join(node.name for node in plan.cluster.nodes) or " "
+    if collective.meta.get("container-attribute-target") == "host":
+        keys["notify_all_hosts"] = keys["notify_all_uname"]
+    return keys
+
+
+def _notify_instances(
+    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, census: _NotifyData, keys: dict[str, str]
+) -> None:
+    for action in leaf.actions:
+        if action.required and action.node is not None and action.task in _TASKS:
+            action.meta |= keys
+    task = announcement.task
+    if task in ("start", "promote", "demote") and not census.lists[task]:
+        return
+    if task in ("stop", "demote"):
+        if leaf.role is not Role.STOPPED:
+            for node in list(leaf.active_on):
+                _notify_stop_or_demote(plan, leaf, announcement, node, keys)
+    elif leaf.next_role is not Role.STOPPED and leaf.assigned is not None and _can_be_notified(plan, leaf.assigned):
+        starts = plan.find_exact(leaf, f"{leaf.id}_start_0", leaf.assigned)
+        starting = any(start.required for start in starts)
+        if task != "start" or not starting:
+            _notify(plan, leaf, leaf.assigned, announcement, "pre", keys)
+        _notify(plan, leaf, leaf.assigned, announcement, "post", keys)
+
+
+def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
+    """Return whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
+    start = plan.newest(node.connection, "start") if node.connection is not None else None
+    return start is None or start.runnable
+
+
+def _notify_stop_or_demote(
+    plan: ActionPlan, leaf: Primitive, announcement: NotifyActions, node: Node, keys: dict[str, str]
+) -> None:
+    stop = plan.newest(leaf, "stop")
+    if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
+        return
+    if announcement.pre is not announcement.post:
+        _notify(plan, leaf, node, announcement, "pre", keys)
+    if announcement.task == "demote" or stop is None or stop.optional:
+        _notify(plan, leaf, node, announcement, "post", keys)
+
+
+def _notify(
+    plan: ActionPlan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
+) -> None:
+    """Notify one instance. After a task, its recurring operations wait until all instances have been notified."""
+    parent, done = (
+        (announcement.pre, announcement.pre_done) if kind == "pre" else (announcement.post, announcement.post_done)
+    )
+    if not parent.runnable or not node.online:
+        return
+    about = parent.meta.get("notify_operation", announcement.task)
+    key = notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
+    action = plan.get(leaf, "notify", node, optional=parent.optional, key=key)
+    action.meta = parent.meta | action.meta | keys
+    connect(parent, action, ORDERED)
+    connect(action, done, ORDERED)
+    if kind == "post":
+        action.priority = INFINITY
+        for recurring in leaf.actions:
+            if recurring.interval and recurring.task != "cancel":
+                connect(done, recurring, ORDERED)

@@ -1,0 +1,266 @@
+"""The plan of one decision: its actions, and whether they can be run.
+
+All actions are created by `ActionPlan.get`, which updates an existing action: it may become required, get the
+node that it lacked, and become runnable or not.
+
+Corresponds to `custom_action` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.roles import Requires, Role
+from hasim.core.scheduler.actions.action import Action, PendingOrdering, operation_key
+from hasim.core.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
+from hasim.core.scheduler.actions.migration import add_migration_orderings
+from hasim.core.scheduler.configured_operations import find_operation
+from hasim.core.scheduler.history.parameter_changes import device_digests
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.unclean_nodes import can_fence, is_unstarted_guest, mark_unclean
+
+if TYPE_CHECKING:
+    from hasim.cib.status import HistoryEntry
+    from hasim.core.scheduler.actions.notify import CloneNotifications
+    from hasim.core.scheduler.working_set import WorkingSet
+
+
+@dataclass(slots=True, eq=False)
+class ActionPlan:
+    """All actions and relations, in the order of their creation."""
+
+    cluster: WorkingSet
+    actions: list[Action] = field(default_factory=list)
+    relations: list[PendingOrdering] = field(default_factory=list)
+    reloading: set[Resource] = field(default_factory=set)
+    """Resources that are to be reloaded rather than restarted."""
+    restarting: set[Resource] = field(default_factory=set)
+    """Resources whose stop and start are being made as one restart."""
+    stop_unexpected: set[Resource] = field(default_factory=set)
+    """Resources active in several places, of which only the unexpected ones are stopped."""
+    start_pending: set[Resource] = field(default_factory=set)
+    """Resources whose start is under way, by history or because their definition changed."""
+    notifications: dict[Resource, CloneNotifications] = field(default_factory=dict)
+    """For each clone with notifications enabled."""
+    deferred: list[tuple[Primitive, Node, HistoryEntry]] = field(default_factory=list)
+    """Recorded operations whose definitions can be compared only after the assignment."""
+    sanitized: bool = False
+    """Ignore changes of private parameters."""
+    _index: dict[tuple[Resource | None, str], list[Action]] = field(default_factory=dict)
+
+    # finding
+
+    def find(self, resource: Resource | None, key: str, node: Node | None = None) -> list[Action]:
+        """The actions with a key, the oldest first; with `node`, those there and those without a node, which get it."""
+        actions = self._index.get((resource, key))
+        if not actions:
+            return []
+        if node is None:
+            return list(actions)
+        matches = []
+        for action in actions:
+            if action.node is None:
+                action.node = node
+            if action.node is node:
+                matches.append(action)
+        return matches
+
+    def find_exact(self, resource: Resource | None, key: str, node: Node | None) -> list[Action]:
+        """Return the actions with a key that are already on `node`, the oldest first; none for None."""
+        return [action for action in self._index.get((resource, key), ()) if node is not None and action.node is node]
+
+    def newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:
+        """Return the newest action of a resource with this task; with a node, only one that is there."""
+        for action in reversed(resource.actions):
+            if action.task == task and (node is None or action.node is node):
+                found: Action = action
+                return found
+        return None
+
+    # making
+
+    def get(
+        self,
+        resource: Resource | None,
+        task: str,
+        node: Node | None,
+        *,
+        optional: bool,
+        interval: int = 0,
+        key: str = "",
+    ) -> Action:
+        """Return the action with this task (or `key`), made if it does not exist yet."""
+        if not key:
+            assert resource is not None
+            key = operation_key(resource.id, task, interval)
+        existing = self.find(resource, key, node)
+        action = existing[0] if existing else self._make(resource, key, task, node, optional, interval)
+        self._update_optional(action, optional)
+        self.update_runnable(action)
+        return action
+
+    def pseudo(self, task: str, *, key: str = "") -> Action:
+        """Return a runnable pseudo-action that belongs to no resource, created if it is missing."""
+        action = self.get(None, task, None, optional=True, key=key or task)
+        action.flags |= PSEUDO | RUNNABLE
+        return action
+
+    def _make(
+        self, resource: Resource | None, key: str, task: str, node: Node | None, optional: bool, interval: int
+    ) -> Action:
+        flags = RUNNABLE | (OPTIONAL if optional else 0) | (ON_DC if task == "lrm_delete" else 0)
+        action = Action(len(self.actions) + 1, key, task, resource, node, flags, interval)
+        if isinstance(resource, Primitive):
+            action.config = find_operation(resource, "notify" if "_notify_" in key else task, interval)
+            if task in ("start", "promote"):
+                action.needs = _needs(resource)
+        self.actions.append(action)
+        if resource is not None:
+            resource.actions.append(action)
+        self._index.setdefault((resource, key), []).append(action)
+        return action
+
+    def _update_optional(self, action: Action, optional: bool) -> None:
+        resource = action.resource
+        if resource is None:
+            if not optional:
+                action.flags &= ~OPTIONAL
+            return
+        held = not resource.managed and action.node is not None and not action.flags & PSEUDO and not action.interval
+        if held:
+            action.flags |= OPTIONAL
+        elif not optional:
+            action.flags &= ~OPTIONAL
+
+    # whether it can run
+
+    def update_runnable(self, action: Action) -> None:
+        """Update whether an action of a resource can be run, by the state of its node and the quorum."""
+        resource, node = action.resource, action.node
+        if resource is None or action.flags & PSEUDO:
+            return
+        if node is None:
+            action.flags &= ~RUNNABLE
+        elif not action.flags & ON_DC and not node.online and not is_unstarted_guest(node):
+            action.flags &= ~RUNNABLE
+            if resource.managed and action.task == "stop" and not node.unclean:
+                self.mark_for_fencing(node, Reason(ReasonKind.STOP_UNRUNNABLE))
+        elif not action.flags & ON_DC and node.pending:
+            action.flags &= ~RUNNABLE
+        elif action.needs is Requires.NOTHING:
+            action.reason = None
+            if node.is_guest and not can_fence(self.cluster, node):
+                action.flags &= ~RUNNABLE
+            else:
+                action.flags |= RUNNABLE
+        else:
+            self._apply_quorum(action, resource)
+
+    def _apply_quorum(self, action: Action, resource: Resource) -> None:
+        policy = self.effective_quorum_policy(resource)
+        if policy == "stop":
+            action.flags &= ~RUNNABLE
+            set_reason(action, Reason(ReasonKind.NO_QUORUM), overwrite=True)
+        elif policy == "freeze":
+            if not resource.is_active(fully=True) or resource.coming_role > resource.current_role:
+                action.flags &= ~RUNNABLE
+                set_reason(action, Reason(ReasonKind.QUORUM_FREEZE), overwrite=True)
+        else:
+            action.flags |= RUNNABLE
+
+    def effective_quorum_policy(self, resource: Resource) -> str:
+        """Return the no-quorum-policy that applies to a resource; ``ignore`` if there is quorum.
+
+        With ``demote``, this also changes the next role of a promotable resource from promoted to unpromoted.
+        """
+        if self.cluster.quorate:
+            return "ignore"
+        policy = self.cluster.options.no_quorum_policy
+        if policy == "demote":
+            if resource.role not in (Role.PROMOTED, Role.UNPROMOTED):
+                return "stop"
+            if resource.next_role > Role.UNPROMOTED:
+                resource.next_role = Role.UNPROMOTED
+            return "ignore"
+        return policy
+
+    def mark_for_fencing(self, node: Node, reason: Reason) -> None:
+        """Mark a node as unclean and plan its fencing, unless that has been done already."""
+        if mark_unclean(self.cluster, node, reason):
+            self.fence_action(node, optional=True, reason=reason)
+
+    def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
+        """Return the action that fences a node (`operation`: by default the cluster's fencing-action)."""
+        operation = operation or self.cluster.options.fencing_action
+        key = f"stonith-{node.name}-{operation}"
+        existing = self._index.get((None, key))
+        if existing:
+            action = existing[0]
+        else:
+            action = self.get(None, "stonith", node, optional=True, key=key)
+            action.meta |= {"on_node": node.name, "on_node_uuid": node.id, "stonith_action": operation}
+            if self.cluster.unfencing_used and not node.is_remote:
+                digests = device_digests(self.cluster, node)
+                action.meta |= {"digests_all": digests.everything, "digests_secure": digests.public}
+                optional = optional and not digests.changed
+        if not optional:
+            action.flags &= ~OPTIONAL
+        set_reason(action, reason)
+        return action
+
+    # relations
+
+    def order(
+        self,
+        first: Resource | None,
+        first_key: str | Action,
+        then: Resource | None,
+        then_key: str | Action,
+        flags: int,
+    ) -> None:
+        """Add a relation between keys or actions of resources, and the corresponding ones for live migration."""
+        first_action: Action | None = None
+        then_action: Action | None = None
+        if isinstance(first_key, Action):
+            first_action, first_key = first_key, ""
+        if isinstance(then_key, Action):
+            then_action, then_key = then_key, ""
+        relation = PendingOrdering(first, first_key, first_action, then, then_key, then_action, flags)
+        self.relations.append(relation)
+        if first is not None and then is not None and first is not then:
+            if first.allow_migrate or then.allow_migrate:
+                add_migration_orderings(self, relation, first, then)
+
+    def order_tasks(self, first: Resource, first_task: str, then: Resource, then_task: str, flags: int) -> None:
+        """Add a relation between one-off tasks of resources."""
+        self.order(first, operation_key(first.id, first_task), then, operation_key(then.id, then_task), flags)
+
+
+def _needs(resource: Primitive) -> Requires:
+    return Requires.FENCING if resource.needs_fencing else resource.requires
+
+
+def set_reason(action: Action, reason: Reason | None, *, overwrite: bool = False) -> None:
+    """Give an action a reason, if it has none yet or `overwrite`."""
+    if reason is not None and (overwrite or action.reason is None):
+        action.reason = reason
+
+
+_WHY = {OPTIONAL: ReasonKind.REQUIRED, RUNNABLE: ReasonKind.UNRUNNABLE, MIGRATABLE: ReasonKind.UNMIGRATEABLE}
+
+
+def clear(action: Action, flag: int, because: Action) -> bool:
+    """Clear a flag of an action because of another action; return whether it was set.
+
+    The reason names the other action only if it belongs to another resource.
+    """
+    if not action.flags & flag:
+        return False
+    action.flags &= ~flag
+    if action.resource is not because.resource and flag in _WHY:
+        who = because.resource.id if because.resource is not None else ""
+        set_reason(action, Reason(_WHY[flag], who, because.task))
+    return True

@@ -1,0 +1,49 @@
+"""Finding the resources that constraints name, directly or by a template or tag.
+
+Corresponds to `pcmk__find_constraint_resource`, `pcmk__valid_resource_or_tag`, `pcmk__expand_tags_in_sets` and
+`pcmk__tag_to_set` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from hasim.cib.element import Element
+from hasim.core.resource import Resource
+from hasim.core.scheduler.working_set import WorkingSet
+
+
+def find_resource(cluster: WorkingSet, name: str) -> Resource | None:
+    """The resource with the id `name`; if only the history uses that name, the clone (or group) around the resource."""
+    resource = cluster.resource(name)
+    if resource is not None and resource.id != name:
+        return resource.top
+    return resource
+
+
+def is_collective_name(cluster: WorkingSet, name: str) -> bool:
+    """Return whether `name` is that of a template or tag rather than of a resource."""
+    return find_resource(cluster, name) is None and (name in cluster.templates or name in cluster.tags)
+
+
+def resolve(cluster: WorkingSet, name: str) -> list[Resource]:
+    """The resources that `name` stands for: one, those of a template, or those of a tag; none if it is unknown."""
+    resource = find_resource(cluster, name)
+    if resource is not None:
+        return [resource]
+    names = cluster.templates.get(name) or cluster.tags.get(name) or []
+    members = (find_resource(cluster, member) for member in names)
+    return [member for member in members if member is not None]
+
+
+def set_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
+    """Return the resources of a ``resource_set``, in order; templates and tags are replaced by their members."""
+    return [resource for reference in resource_set.all("resource_ref") for resource in resolve(cluster, reference.id)]
+
+
+def resource_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
+    """Return the resource sets of a constraint."""
+    for child in constraint.all("resource_set"):
+        resolved = cluster.rules.references.resolve(child)
+        if resolved is not None:
+            yield resolved

@@ -1,0 +1,60 @@
+"""Findings of a decision that Pacemaker reports in its log. They have no effect on the decision itself."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from hasim.cib.status import HistoryEntry
+    from hasim.core.node import Node
+    from hasim.core.resource import Primitive
+    from hasim.core.scheduler.reason import Reason
+
+NO_FENCE_DEVICE = (
+    "Resource start-up disabled since no STONITH resources have been defined",
+    "Either configure some or disable STONITH with the stonith-enabled option",
+    "NOTE: Clusters with shared data need STONITH to ensure data integrity",
+)
+"""The errors about a cluster that has fencing enabled but no fence device."""
+
+
+class FailureEffect(Enum):
+    """What a failed operation in the history means for its resource."""
+
+    RECORDED = auto()
+    BANNED_FROM_NODE = auto()
+    BANNED_EVERYWHERE = auto()
+    UNRECOVERABLE = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class FailureDiagnostic:
+    """A failed operation and one of its effects."""
+
+    effect: FailureEffect
+    resource: Primitive
+    node: Node
+    operation: HistoryEntry
+
+
+@dataclass(frozen=True, slots=True)
+class FencingDiagnostic:
+    """A node needs fencing for ``reason``; ``is_possible`` is false if the cluster cannot fence it."""
+
+    node: Node
+    reason: Reason
+    is_possible: bool
+
+
+@dataclass(frozen=True, slots=True)
+class TieDiagnostic:
+    """``node`` was chosen for an active resource among ``count`` nodes that all have the score INFINITY."""
+
+    resource: Primitive
+    node: Node
+    count: int
+
+
+Diagnostic = FailureDiagnostic | FencingDiagnostic | TieDiagnostic

@@ -1,0 +1,114 @@
+"""Settling the state of a resource on one node, after its whole history there has been read.
+
+Corresponds to `process_rsc_state` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.core.resource import Resource
+from hasim.core.roles import OnFail, Role
+from hasim.core.scheduler.ban_scores import ban
+from hasim.core.scheduler.history.evaluation import HistoryState
+from hasim.core.scheduler.history.mark_active import add_running
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.unclean_nodes import request_fencing, request_stop
+from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind
+from hasim.core.scores import CauseDetail, CauseKind
+
+
+def finalize_state(reading: HistoryState) -> None:
+    """Settle whether the resource is active on the node and whether it failed, and respond to its failures."""
+    resource, node, cluster = reading.resource, reading.node, reading.cluster
+    if resource.role is not Role.UNKNOWN:
+        _mark_known(reading)
+    active = resource.role > Role.STOPPED
+    if active and not node.online and not node.maintenance and resource.managed:
+        _active_where_offline(reading)
+    response = OnFail.IGNORE if node.unclean else reading.worst
+    failed = response is not OnFail.IGNORE
+    if failed:
+        _apply_on_fail(reading, response)
+    if resource.failed and resource.is_remote_connection:
+        remote = cluster.node(resource.id)
+        if remote is not None and remote.unclean:
+            remote.unseen = False  # fenced even if the connection can be re-established
+    if active:
+        add_running(resource, node)
+        if failed:
+            resource.failed = True
+            if response not in (OnFail.DEMOTE, OnFail.BLOCK):
+                resource.stop_if_failed = True
+    elif resource.history_name is not None and ":" in resource.history_name:
+        cluster.by_history_name.pop(resource.history_name, None)
+        resource.history_name = None
+    else:
+        cluster.early.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
+    if resource.partial_source is node and resource.partial_target is not None:
+        if resource.active_on and resource.role is Role.STOPPED:
+            resource.role = Role.STARTED
+
+
+def _active_where_offline(reading: HistoryState) -> None:
+    """Mark an offline node for fencing, because the resource is thought to be active there."""
+    resource, node, cluster = reading.resource, reading.node, reading.cluster
+    kind = ReasonKind.THOUGHT_ACTIVE
+    if node.is_guest:  # the recovery of the guest erases its history
+        resource.failed = resource.stop_if_failed = True
+    elif not cluster.options.fencing_enabled:
+        return
+    elif node.is_remote and node.connection is not None and not node.connection.failed:
+        node.unseen = True
+        kind = ReasonKind.REMOTE_ACTIVE
+    request_fencing(cluster, node, Reason(kind, resource.id))
+
+
+def _mark_known(reading: HistoryState) -> None:
+    ancestor: Resource | None = reading.resource
+    while ancestor is not None:
+        ancestor.known_on.add(reading.node)
+        ancestor = None if ancestor.unique else ancestor.parent
+
+
+def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
+    resource, node, cluster = reading.resource, reading.node, reading.cluster
+    match response:
+        case OnFail.DEMOTE:
+            resource.failed = True
+            cluster.early.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
+        case OnFail.FENCE:
+            request_fencing(cluster, node, Reason(ReasonKind.FAILED_THERE, resource.id))
+        case OnFail.STANDBY:
+            node.standby = node.standby_on_fail = True
+        case OnFail.BLOCK:
+            resource.managed = False
+            resource.blocked = True
+        case OnFail.BAN:
+            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", response="migrate"))
+        case OnFail.STOP:
+            resource.next_role = Role.STOPPED
+        case OnFail.RESTART if resource.role > Role.STOPPED:
+            resource.failed = resource.stop_if_failed = True
+            request_stop(cluster, resource, node)
+        case OnFail.RESET_REMOTE:
+            _reset_remote(reading)
+        case OnFail.RESTART_CONTAINER:
+            resource.failed = resource.stop_if_failed = True
+            stopped = resource.launcher or (resource if resource.role > Role.STOPPED else None)
+            if resource.launcher is not None and resource.bundle is not None:
+                cluster.containers_to_stop.insert(0, resource.launcher)
+            elif stopped is not None:
+                request_stop(cluster, stopped, node)
+
+
+def _reset_remote(reading: HistoryState) -> None:
+    """Respond to a lost connection: fence its node, and keep it stopped until its reconnect_interval is over."""
+    resource, cluster = reading.resource, reading.cluster
+    resource.failed = resource.stop_if_failed = True
+    remote = cluster.node(resource.id)
+    if cluster.options.fencing_enabled and remote is not None and remote.is_remote and not remote.is_guest:
+        if not remote.remote_was_fenced:
+            request_fencing(cluster, remote, Reason(ReasonKind.CONNECTION))
+    if resource.role > Role.STOPPED:
+        request_stop(cluster, resource, reading.node)
+    if resource.reconnect_interval:
+        resource.next_role = Role.STOPPED

@@ -1,0 +1,397 @@
+"""Evaluating recorded operations for the state of their resource.
+
+The entries of a history are read from the oldest to the newest; a `HistoryState` holds what is known so far. After the
+last one, `hasim.core.scheduler.history.end_state` settles the state.
+
+Corresponds to `unpack_rsc_op`, `update_resource_state` and `check_operation_expiry` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from hasim.cib.status import HistoryEntry
+from hasim.core.failcount import fail_count
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.roles import OnFail, Role
+from hasim.core.scheduler.ban_scores import ban, ban_everywhere, reset_to_banned
+from hasim.core.scheduler.configured_operations import on_fail, role_after_failure
+from hasim.core.scheduler.diagnostics import FailureDiagnostic, FailureEffect
+from hasim.core.scheduler.history.migrations import after_failed_migration, after_migrate_to
+from hasim.core.scheduler.history.parameter_changes import definition_changed
+from hasim.core.scheduler.history.result_codes import (
+    RECORDED_TASKS,
+    ExecutionStatus,
+    ExitStatus,
+    RecordedResult,
+    read_result,
+)
+from hasim.core.scheduler.history.sorting import find_active_range
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.unclean_nodes import can_fence, request_stop
+from hasim.core.scheduler.working_set import (
+    FailedOperation,
+    RequestedAction,
+    RequestedActionKind,
+    ResourceHistory,
+    WorkingSet,
+)
+from hasim.core.scores import CauseDetail, CauseKind
+
+_KNOWN_STATUSES = frozenset(
+    {ExecutionStatus.PENDING, ExecutionStatus.DONE, *range(ExecutionStatus.TIMEOUT, ExecutionStatus.NO_SECRETS + 1)}
+)
+_EXPECTED_OF_PROBES = frozenset(
+    {ExitStatus.OK, ExitStatus.NOT_RUNNING, ExitStatus.PROMOTED, ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED}
+)
+_FORGIVABLE = frozenset({OnFail.BLOCK, OnFail.IGNORE, OnFail.DEMOTE, OnFail.RESTART, OnFail.RESTART_CONTAINER})
+"""The responses to a failure that a later success cancels."""
+
+
+@dataclass(slots=True)
+class HistoryState:
+    """The state of a resource on a node according to the entries read so far."""
+
+    resource: Primitive
+    history: ResourceHistory
+    worst: OnFail = OnFail.IGNORE
+    """The severest response that the failures require."""
+    last_failure: HistoryEntry | None = None
+
+    @property
+    def node(self) -> Node:
+        """The node whose history is read."""
+        return self.history.node
+
+    @property
+    def cluster(self) -> WorkingSet:
+        """The working set."""
+        return self.resource.cluster
+
+
+def read_operation(reading: HistoryState, operation: HistoryEntry) -> None:
+    """Update the reading by one entry of the history."""
+    if operation.operation not in RECORDED_TASKS or operation.status not in _KNOWN_STATUSES:
+        return
+    if not 0 <= operation.rc <= 255 and not reading.cluster.policy.takes_any_exit_status:
+        return
+    result = read_result(operation)
+    result.masked = result.masked and reading.resource.bundle is None
+    expired = operation.status != ExecutionStatus.NOT_INSTALLED and _check_expiry(reading, operation)
+    _remap_result(reading, result, expired)
+    if expired and _is_ignored(reading, result):
+        return
+    if result.masked:
+        _update(reading, result, result.expected)
+        record_failure(reading, operation)
+        victim = reading.resource if reading.resource.unique else reading.resource.top
+        ban(victim, reading.node, CauseKind.FAILURE, id=operation.id, through=_through(reading, victim))
+    elif result.status == ExecutionStatus.PENDING:
+        _handle_pending(reading, operation)
+    elif result.status == ExecutionStatus.DONE:
+        _update(reading, result, result.rc)
+    else:
+        _handle_failure(reading, result)
+
+
+# expired failures
+
+
+def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
+    """Return whether an entry is older than failure-timeout. Also requests the clearing of outdated fail counts."""
+    resource, node = reading.resource, reading.history.node
+    expired = _outlived(resource, operation) and not _must_be_remembered(resource, operation)
+    kind: ReasonKind | None = None
+    if expired:
+        if fail_count(resource, node, effective=False, entry=operation).count:
+            if fail_count(resource, node, entry=operation).count:
+                expired = False
+            else:
+                kind = ReasonKind.EXPIRED
+        elif resource.reconnect_interval and operation.id.endswith("_last_failure_0"):
+            kind = ReasonKind.RECONNECT
+    if not expired and operation.id.endswith("_last_failure_0") and operation.operation in ("start", "monitor"):
+        if definition_changed(resource, node, operation):
+            kind = ReasonKind.PARAMETERS
+    if kind is not None and (resource, node) not in reading.cluster.clearing:
+        reading.cluster.clearing.add((resource, node))
+        reading.cluster.early.append(
+            RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(kind))
+        )
+    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
+    return expired and not (is_probe and operation.rc in _EXPECTED_OF_PROBES)
+
+
+def _outlived(resource: Primitive, operation: HistoryEntry) -> bool:
+    changed, timeout = operation.last_rc_change, resource.failure_timeout
+    return timeout > 0 and changed > 0 and resource.cluster.now >= changed + timeout
+
+
+def _must_be_remembered(resource: Primitive, operation: HistoryEntry) -> bool:
+    """Whether the entry is a monitor of a connection whose node is not fenced yet: until then, it does not expire."""
+    if not resource.reconnect_interval or not resource.cluster.options.fencing_enabled:
+        return False
+    node = resource.cluster.node(resource.id)
+    recurring = operation.operation == "monitor" and operation.interval_ms > 0
+    return recurring and node is not None and not node.remote_was_fenced
+
+
+def _is_ignored(reading: HistoryState, result: RecordedResult) -> bool:
+    """Return whether an expired entry is to be ignored."""
+    operation = result.operation
+    if result.masked and operation.rc != result.expected:
+        if reading.resource.role <= Role.STOPPED:
+            reading.resource.role = Role.UNKNOWN
+        return True
+    if result.rc == result.expected:
+        return False
+    if operation.interval_ms == 0:
+        return True
+    if reading.node.online and not reading.node.unclean:
+        _force_reschedule(reading.history, operation)
+        return True
+    return False
+
+
+def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None:
+    """Have a recurring operation scheduled again, by recording a digest that matches no parameters.
+
+    Pacemaker calculates the digests to compare with only once per configured operation. So this has no effect if a
+    different entry of that operation, recorded since the resource became active, is compared first.
+    """
+    start, _ = find_active_range(history.sorted_operations)
+    for other in history.sorted_operations[max(start, 0) :]:
+        if (other.operation, other.interval_ms) == (operation.operation, operation.interval_ms):
+            if other is not operation:
+                return
+            break
+    changed = replace(operation, other={**operation.other, "op-digest": "calculated-failure-timeout"})
+    history.sorted_operations = [changed if other is operation else other for other in history.sorted_operations]
+
+
+# what a result means
+
+
+def _remap_result(reading: HistoryState, result: RecordedResult, expired: bool) -> None:
+    """Find out whether the operation succeeded, which depends on the operation as well as on the exit status."""
+    if result.rc in (ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED):
+        if result.operation.operation == "monitor" or not reading.cluster.policy.only_monitors_find_degraded:
+            result.rc = ExitStatus.OK if result.rc == ExitStatus.DEGRADED else ExitStatus.PROMOTED
+            if not expired:
+                record_failure(reading, result.operation)
+    if result.masked and not (result.status == ExecutionStatus.DONE and result.rc == ExitStatus.NOT_RUNNING):
+        result.status, result.rc = ExecutionStatus.DONE, ExitStatus.NOT_RUNNING
+    if result.status in (ExecutionStatus.NO_FENCE_DEVICE, ExecutionStatus.NO_SECRETS):
+        result.status = ExecutionStatus.HARD
+    if result.status in (ExecutionStatus.DONE, ExecutionStatus.ERROR):
+        result.status = (
+            ExecutionStatus.DONE if result.rc == result.expected and result.expected >= 0 else ExecutionStatus.ERROR
+        )
+        _by_exit_status(reading, result, expired)
+
+
+def _by_exit_status(reading: HistoryState, result: RecordedResult, expired: bool) -> None:
+    resource = reading.resource
+    match result.rc:
+        case ExitStatus.OK:
+            if result.is_probe and result.expected == ExitStatus.NOT_RUNNING:
+                result.status = ExecutionStatus.DONE
+        case ExitStatus.NOT_RUNNING:
+            if result.is_probe or result.expected == ExitStatus.NOT_RUNNING or not resource.managed:
+                result.status = ExecutionStatus.DONE
+                resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
+                reading.worst = OnFail.IGNORE
+        case ExitStatus.PROMOTED:
+            if result.is_probe and result.rc != result.expected:
+                result.status = ExecutionStatus.DONE
+            if not expired or result.rc == result.expected:
+                resource.role = Role.PROMOTED
+        case ExitStatus.FAILED_PROMOTED | ExitStatus.DEGRADED_PROMOTED:
+            if not expired:
+                resource.role = Role.PROMOTED
+            result.status = ExecutionStatus.ERROR
+        case ExitStatus.NOT_CONFIGURED:
+            result.status = ExecutionStatus.FATAL
+        case ExitStatus.UNIMPLEMENTED if result.operation.interval_ms > 0:
+            result.status = ExecutionStatus.NOT_SUPPORTED
+        case ExitStatus.UNIMPLEMENTED | ExitStatus.INVALID_PARAM | ExitStatus.PERMISSION | ExitStatus.NOT_INSTALLED:
+            if not expired or reading.cluster.policy.expired_stops_block:
+                _block_if_unrecoverable(reading, result.operation)
+            result.status = ExecutionStatus.HARD
+        case _:
+            if result.status == ExecutionStatus.DONE:
+                result.status = ExecutionStatus.ERROR
+
+
+def _block_if_unrecoverable(reading: HistoryState, operation: HistoryEntry) -> None:
+    """Block the resource if a stop failed on a node that cannot be fenced."""
+    if operation.operation == "stop" and not can_fence(reading.cluster, reading.node):
+        reading.resource.managed = False
+        reading.resource.blocked = True
+        _report(reading, operation, FailureEffect.UNRECOVERABLE)
+
+
+def _report(reading: HistoryState, operation: HistoryEntry, effect: FailureEffect) -> None:
+    reading.cluster.diagnostics.append(FailureDiagnostic(effect, reading.resource, reading.node, operation))
+
+
+def _set_active(resource: Primitive) -> None:
+    resource.role = Role.UNPROMOTED if resource.top.promotable else Role.STARTED
+
+
+def _handle_pending(reading: HistoryState, operation: HistoryEntry) -> None:
+    failure, resource = reading.last_failure, reading.resource
+    if (
+        failure is not None
+        and not reading.cluster.policy.pending_outranks_failure
+        and (failure.operation, failure.interval_ms) == (operation.operation, operation.interval_ms)
+        and failure.last_rc_change >= operation.last_rc_change
+    ):
+        return
+    if operation.operation == "start":
+        resource.start_pending = True
+        _set_active(resource)
+    elif operation.operation == "promote":
+        resource.role = Role.PROMOTED
+    elif operation.operation == "migrate_to" and reading.node.unclean:
+        target = reading.cluster.node(operation.other.get("migrate_target", ""))
+        if target is not None:
+            request_stop(reading.cluster, resource, target)
+    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
+    if not resource.pending_task and not is_probe:
+        resource.pending_task, resource.pending_node = operation.operation, reading.node
+
+
+def _update(reading: HistoryState, result: RecordedResult, rc: int) -> None:
+    """Update the role of the resource by an operation that counts as successful, with the exit status `rc`."""
+    resource, task = reading.resource, result.operation.operation
+    clears = True
+    if rc == ExitStatus.NOT_INSTALLED or result.masked:
+        resource.role = Role.STOPPED
+        clears = False
+    elif rc == ExitStatus.NOT_RUNNING:
+        pass
+    elif task in ("start", "migrate_from"):
+        resource.role = Role.STARTED
+    elif task == "stop":
+        resource.role = Role.STOPPED
+    elif task == "promote":
+        resource.role = Role.PROMOTED
+    elif task == "demote":
+        resource.role = Role.UNPROMOTED
+        clears = reading.worst is OnFail.DEMOTE
+    elif task == "migrate_to":
+        after_migrate_to(resource, reading.node, result.operation)
+        clears = False
+    else:
+        clears = task == "monitor" and _same_key(reading.last_failure, result.operation)
+        if resource.role < Role.STARTED:
+            _set_active(resource)
+    if clears:
+        _clear(reading)
+
+
+def _same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
+    return left is not None and (left.operation_key or left.id) == (right.operation_key or right.id)
+
+
+def _clear(reading: HistoryState) -> None:
+    forgivable = reading.worst in _FORGIVABLE
+    if forgivable or (reading.worst is OnFail.RESET_REMOTE and not reading.resource.reconnect_interval):
+        reading.worst = OnFail.IGNORE
+        reading.resource.next_role = Role.UNKNOWN
+
+
+# failures
+
+
+def _handle_failure(reading: HistoryState, result: RecordedResult) -> None:
+    resource, node, operation = reading.resource, reading.node, result.operation
+    if result.status == ExecutionStatus.NOT_CONNECTED and node.is_remote and node.connection is not None:
+        if node.connection.managed:
+            node.connection.failed = node.connection.stop_if_failed = True
+    top = resource if resource.unique else resource.top
+    response = on_fail(resource, operation.operation, operation.interval_ms)
+    through = _through(reading, top)
+    if result.status == ExecutionStatus.NOT_INSTALLED:
+        if response is OnFail.IGNORE:
+            reading.worst = OnFail.BAN
+        ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("not-installed"))
+        _fail(reading, result, response)
+        return
+    restarts_container = response is OnFail.RESTART_CONTAINER and operation.operation == "stop"
+    if response is OnFail.IGNORE or restarts_container:
+        _update(reading, result, result.expected)
+        resource.failure_ignored = True
+        record_failure(reading, operation, response)
+        if restarts_container and reading.worst <= OnFail.RESTART:
+            reading.worst = response
+        return
+    _fail(reading, result, response)
+    if result.status == ExecutionStatus.HARD:
+        ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("hard-error"))
+        _report(reading, operation, FailureEffect.BANNED_FROM_NODE)
+    elif result.status == ExecutionStatus.FATAL:
+        ban_everywhere(top, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("fatal-error"))
+        _report(reading, operation, FailureEffect.BANNED_EVERYWHERE)
+
+
+def _through(reading: HistoryState, victim: Resource) -> str:
+    return "" if victim is reading.resource else reading.resource.name
+
+
+def _fail(reading: HistoryState, result: RecordedResult, response: OnFail) -> None:
+    resource, operation = reading.resource, result.operation
+    reading.last_failure = operation
+    if result.rc != ExitStatus.NOT_INSTALLED or reading.cluster.options.symmetric:  # expected in an opt-in cluster
+        _report(reading, operation, FailureEffect.RECORDED)
+        record_failure(reading, operation, response)
+    reading.worst = max(reading.worst, response)
+    match operation.operation:
+        case "stop":
+            ban(resource, reading.node, CauseKind.FAILURE, id=operation.id, detail=CauseDetail.of("stop-failed"))
+        case "migrate_to" | "migrate_from":
+            after_failed_migration(resource, reading.node, operation)
+        case "promote":
+            resource.role = Role.PROMOTED
+        case "demote":
+            _fail_demote(resource, result, response)
+    if result.is_probe and result.rc == ExitStatus.NOT_INSTALLED:
+        resource.role = Role.STOPPED
+    elif resource.role < Role.STARTED:
+        _set_active(resource)
+    then = role_after_failure(resource, operation.operation, response)
+    if then is not Role.STARTED and resource.next_role < then:
+        resource.next_role = then
+    if then is Role.STOPPED:
+        resource.stopped_by = operation.id
+        table = resource if resource.unique else resource.top
+        reset_to_banned(
+            table,
+            CauseKind.FAILURE,
+            id=operation.id,
+            through=_through(reading, table),
+            detail=CauseDetail.of("on-fail", response="stop"),
+        )
+
+
+def _fail_demote(resource: Primitive, result: RecordedResult, response: OnFail) -> None:
+    if response is OnFail.BLOCK:
+        resource.role, resource.next_role = Role.PROMOTED, Role.STOPPED
+    elif result.rc == ExitStatus.NOT_RUNNING:
+        resource.role = Role.STOPPED
+    else:
+        resource.role = Role.UNPROMOTED
+
+
+def record_failure(reading: HistoryState, operation: HistoryEntry, response: OnFail = OnFail.IGNORE) -> None:
+    """Add a failure to those shown to the user, unless the node is offline or the operation is listed already."""
+    key = operation.operation_key or operation.id
+    failures = reading.cluster.failures
+    if reading.node.online and not any(
+        other.node is reading.node and (other.operation.operation_key or other.operation.id) == key
+        for other in failures
+    ):
+        element = next((other for other in reading.history.element.children if other.id == operation.id), None)
+        failures.append(FailedOperation(reading.node, operation, reading.resource, response, element))

@@ -1,0 +1,81 @@
+"""Recording that a resource is active on a node.
+
+Corresponds to `native_add_running` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.cib.score import INFINITY
+from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.node import Node
+from hasim.core.resource import Bundle, Group, Primitive, Resource
+from hasim.core.roles import MultipleActive
+from hasim.core.scheduler.ban_scores import reset_to_banned
+from hasim.core.scores import CauseDetail, CauseKind
+
+
+def add_running(resource: Resource, node: Node) -> None:
+    """Record that `resource`, and with it each of its ancestors, is active on `node`.
+
+    An unmanaged resource is kept there by a score of INFINITY, with all its parts. An unmanaged ancestor has the same
+    effect on a part that is managed itself.
+    """
+    if node in resource.active_on:
+        return
+    resource.active_on.append(node)
+    if isinstance(resource, Primitive):
+        node.running.append(resource)
+        if node.maintenance:
+            resource.managed = False
+            resource.maintenance = True
+    if not resource.managed:
+        detail = _why_unmanaged(resource, node) if resource.cluster.explain else None
+        cause = resource.cluster.cause(CauseKind.UNMANAGED, INFINITY, detail=detail)
+        for part in resource.walk():
+            part.scores.add(node, INFINITY, cause)
+        ancestor = resource.parent
+        while ancestor is not None:
+            ancestor.active_on.append(node)
+            ancestor = ancestor.parent
+        return
+    if isinstance(resource, Primitive) and is_on_several(resource):
+        _react(resource)
+    if resource.parent is not None:
+        add_running(resource.parent, node)
+
+
+def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
+    """Return the options and attributes because of which the resource is unmanaged on the node."""
+    meta, options = resource.meta, resource.cluster.options
+    settings = {
+        "maintenance-mode=true": options.maintenance_mode,
+        f"{node.name}: maintenance={node.attributes.get('maintenance')}": node.maintenance,
+        "maintenance=true": is_true(meta.get("maintenance")),
+        "is-managed=false": parse_boolean(meta.get("is-managed")) is False,
+        "blocked": resource.blocked,
+    }
+    return CauseDetail.of("unmanaged", by=", ".join(name for name, holds in settings.items() if holds) or "-")
+
+
+def is_on_several(resource: Primitive) -> bool:
+    """Whether the resource is active on several nodes. Offline and unclean ones count only if it needs fencing."""
+    places = resource.active_on
+    if not resource.needs_fencing:
+        places = [node for node in places if node.online and not node.unclean]
+    return len(places) > 1
+
+
+def _react(resource: Primitive) -> None:
+    if resource.multiple_active is MultipleActive.STOP_ONLY:
+        reset_to_banned(resource, CauseKind.MULTIPLE_ACTIVE)
+    elif resource.multiple_active is MultipleActive.BLOCK:
+        _block(resource)
+        parent = resource.parent
+        if isinstance(parent, (Group, Bundle)) and parent.multiple_active is MultipleActive.BLOCK:
+            for member in parent.children:
+                _block(member)
+
+
+def _block(resource: Resource) -> None:
+    resource.managed = False
+    resource.blocked = True

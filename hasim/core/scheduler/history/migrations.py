@@ -1,0 +1,157 @@
+"""What recorded live migrations say about where a resource is.
+
+The two halves of a migration are recorded on two nodes, and either record may be overtaken by later operations.
+
+Corresponds to `unpack_migrate_to_success` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.cib.status import HistoryEntry
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.history.mark_active import add_running
+from hasim.core.scheduler.history.sorting import compare_age
+from hasim.core.scheduler.working_set import WorkingSet
+
+_MOVING = frozenset({"start", "stop", "migrate_to", "migrate_from"})
+_UNKNOWN_RC = 193
+"""The exit status of an operation whose end is not known."""
+
+
+def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> None:
+    """Find out where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
+    cluster = resource.cluster
+    source, target = _ends(done)
+    if source != node.name or not target:
+        return
+    left_since = _moved_after(cluster, resource, source, done, same_node=True)
+    arrival = _find(cluster, resource, target, "migrate_from", source)
+    if arrival is not None and left_since:
+        return
+    changed_there = _newer_state(cluster, resource, target, done, arrival)
+    if left_since and changed_there:
+        return
+    if arrival is not None and (arrival.rc, arrival.status) == (0, 0):
+        resource.role = Role.STOPPED
+        resource.dangling_sources.insert(0, node)
+        return
+    resource.role = Role.STARTED
+    goal = cluster.node(target)
+    arrived = goal if goal is not None and goal.online and not changed_there else None
+    if arrival is not None and arrival.status != -1:  # the ``migrate_from`` failed
+        _on(resource, arrived)
+        return
+    if goal is not None and goal.online and not _known(cluster, resource, target):
+        return  # the history there was probably cleaned up; a probe will show the state
+    if arrived is not None:
+        add_running(resource, arrived)
+        if node.online:
+            resource.partial_source, resource.partial_target = node, arrived
+    elif not left_since:
+        _on(resource, None)
+
+
+def _on(resource: Primitive, node: Node | None) -> None:
+    """Record that the resource is active on `node` too or, without a node, that the migration failed."""
+    if node is not None:
+        add_running(resource, node)
+    else:
+        resource.failed = resource.stop_if_failed = True
+        resource.allow_migrate = False
+
+
+def after_failed_migration(resource: Primitive, node: Node, failed: HistoryEntry) -> None:
+    """Find out where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
+    cluster = resource.cluster
+    source, target = _ends(failed)
+    own = source if failed.operation == "migrate_to" else target
+    if not (source and target) or own.lower() != node.name.lower():
+        return
+    resource.role = Role.STARTED
+    if failed.operation == "migrate_to":
+        arrival = _find(cluster, resource, target, "migrate_from", source, rc=0)
+        if _known(cluster, resource, target) and not _newer_state(cluster, resource, target, failed, arrival):
+            _add_if_online(resource, cluster.node(target))
+        elif not _moved_after(cluster, resource, source, failed, same_node=True):
+            resource.dangling_sources.insert(0, node)
+    else:
+        leaving = _find(cluster, resource, source, "migrate_to", target, rc=0)
+        if _known(cluster, resource, source) and not _newer_state(cluster, resource, source, leaving, failed):
+            _add_if_online(resource, cluster.node(source))
+
+
+def _add_if_online(resource: Primitive, node: Node | None) -> None:
+    if node is not None and node.online:
+        add_running(resource, node)
+
+
+def _ends(operation: HistoryEntry) -> tuple[str, str]:
+    """Return the names of the source and the target of a migration."""
+    return operation.other.get("migrate_source", ""), operation.other.get("migrate_target", "")
+
+
+def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
+    """Return all recorded operations of `resource` on a node, even if the node's history has not been read yet."""
+    for state in cluster.node_states:
+        lists = state.find("lrm", "lrm_resources") if state.get("uname") == node else None
+        for history in lists.all("lrm_resource") if lists is not None else ():
+            if history.id == resource.id:
+                return [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
+    return []
+
+
+def _find(
+    cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
+) -> HistoryEntry | None:
+    """Return the record of `task` on `node` whose other end is the node `other_end`; None if there are several."""
+    attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
+    operations = _operations(cluster, resource, node)
+    matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]
+    if len(matches) != 1 or (rc is not None and (matches[0].rc, matches[0].status) != (rc, 0)):
+        return None
+    return matches[0]
+
+
+def _known(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
+    """Return whether an operation of `resource` with a known result is recorded on `node`."""
+    return any(operation.rc != _UNKNOWN_RC for operation in _operations(cluster, resource, node))
+
+
+def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool) -> bool:
+    """Return whether the resource was started, stopped or migrated on `node` after `event`."""
+    return any(
+        operation.operation in _MOVING and compare_age(operation, event, same_node=same_node) > 0
+        for operation in _operations(cluster, resource, node)
+    )
+
+
+def _found_stopped_after(
+    cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool
+) -> bool:
+    """Return whether a monitor found the resource stopped on `node` after `event`."""
+    return any(
+        operation.operation == "monitor"
+        and (operation.rc, operation.status) == (7, 0)
+        and compare_age(operation, event, same_node=same_node) > 0
+        for operation in _operations(cluster, resource, node)
+    )
+
+
+def _newer_state(
+    cluster: WorkingSet, resource: Primitive, node: str, leaving: HistoryEntry | None, arrival: HistoryEntry | None
+) -> bool:
+    """Return whether the history of the resource on `node` has a state that is newer than the migration.
+
+    It is compared with the migration's record on that node if there is one, as call ids are more precise than times.
+    """
+    event = leaving or arrival
+    assert event is not None
+    own, other = (leaving, arrival) if _ends(event)[0] == node else (arrival, leaving)
+    event = own or other
+    assert event is not None
+    same_node = own is not None
+    return _moved_after(cluster, resource, node, event, same_node=same_node) or _found_stopped_after(
+        cluster, resource, node, event, same_node=same_node
+    )

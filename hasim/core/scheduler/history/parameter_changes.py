@@ -1,0 +1,116 @@
+"""Whether a resource's parameters were changed since an operation was recorded.
+
+Corresponds to `pcmk__check_action_config` and `rsc_action_digest_cmp` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from hasim.cib.duration import parse_duration
+from hasim.cib.nvset import unpack_nvpairs
+from hasim.cib.status import HistoryEntry
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.configured_operations import find_operation, operation_options
+from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.resource_attributes import parameters
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.scheduler.working_set import WorkingSet
+
+DEFAULT_TIMEOUT = 20_000
+"""Milliseconds."""
+
+
+def operation_parameters(resource: Primitive, node: Node, name: str, interval: int) -> dict[str, str]:
+    """Return the parameters with which an operation would run on `node` now: the resource's, then the operation's own.
+
+    A recurring operation (`interval` in milliseconds) also has its timeout among them.
+    """
+    values = dict(parameters(resource, node))
+    element = find_operation(resource, name, interval)
+    if element is not None and element.first("instance_attributes") is not None:
+        context = resource.cluster.rules.for_agent(resource.agent, (name, interval), node.attributes)
+        unpack_nvpairs(element, "instance_attributes", context, into=values)
+    if interval > 0:
+        timeout = parse_duration(operation_options(resource, name, interval).get("timeout"))
+        values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT)
+    if is_addressed_by_host(resource):
+        host = container_host(resource)
+        if host is not None:
+            values["addr"] = host.name
+    return values
+
+
+def is_addressed_by_host(resource: Primitive) -> bool:
+    """Whether a connection uses the address of its container's host, because the container has none of its own."""
+    return resource.is_remote_connection and parameters(resource).get("addr") == "#uname"
+
+
+def container_host(connection: Primitive) -> Node | None:
+    """Return the host of the container that a connection leads into: the assigned node, or else the current one."""
+    container = connection.replica.container if connection.replica is not None else None
+    if container is None:
+        return None
+    return container.assigned or container.current_node
+
+
+def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
+    """Return whether a digest recorded with `operation` differs from that of the parameters now."""
+    restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
+    if (restart_digest is None and digest is None) or is_addressed_by_host(resource):
+        return False
+    values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
+    recurring = operation.interval_ms > 0
+    if restart_digest is not None:
+        listed = operation.other.get("op-force-restart")
+        only = listed.split() if listed is not None else None
+        if parameter_digest(values, recurring=recurring, only=only) != restart_digest:
+            return True
+    return digest is not None and parameter_digest(values, recurring=recurring) != digest
+
+
+_NODE_ALL, _NODE_SECURE = "#digests-all", "#digests-secure"
+_PRIVATE = frozenset({"passwd", "password", "user"})
+_FENCER_COUNTS_SINCE = (3, 16, 0)
+"""The first feature set whose public digest includes the ``pcmk_`` parameters, which only the fencer uses."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceDigests:
+    """The digests of all devices that unfence, as one text each (``device:agent:digest,`` ...)."""
+
+    everything: str
+    public: str
+    """Without user and password, which are private; in older feature sets also without ``pcmk_`` parameters."""
+    changed: bool
+    """The node was unfenced with other parameters."""
+
+
+def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
+    """Return the digests of the unfencing devices for a node, and whether they differ from those it was unfenced with.
+
+    A device has not changed if either of its two digests is known (`pe__compare_fencing_digest` in
+    lib/pengine/pe_digest.c).
+    """
+    everything, public = [], []
+    changed = False
+    features = cluster.cib.feature_set
+    old = bool(features) and features < _FENCER_COUNTS_SINCE
+    known = node.attributes.get(_NODE_ALL)
+    known_public = node.attributes.get(_NODE_SECURE) or ""
+    devices = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.meta.get("provides") == "unfencing"]
+    for device in reversed(devices):
+        values = parameters(device, node)
+        hidden = [name for name in values if name in _PRIVATE or (old and name.startswith("pcmk_"))]
+        head = f"{device.id}:{device.type}:"
+        everything.append(f"{head}{parameter_digest(values)}")
+        public.append(f"{head}{parameter_digest(values, without=hidden)}")
+        if known is not None and everything[-1] not in known and public[-1] not in known_public:
+            changed = True
+    return DeviceDigests(
+        "".join(f"{digest}," for digest in everything), "".join(f"{digest}," for digest in public), changed
+    )

@@ -1,0 +1,79 @@
+"""The results of operations as they are recorded: exit statuses of agents, statuses of the execution.
+
+Both are plain integers rather than enumerations for speed: they are compared some dozens of times for each entry.
+
+Corresponds to `remap_because` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from hasim.cib.status import HistoryEntry
+
+UNREADABLE = -2
+"""The status of an entry whose numbers cannot be read; it is ignored."""
+
+RECORDED_TASKS = frozenset({"monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
+
+
+class ExecutionStatus:
+    """How the execution of an operation ended."""
+
+    PENDING: Final = -1
+    DONE: Final = 0
+    TIMEOUT: Final = 2
+    NOT_SUPPORTED: Final = 3
+    ERROR: Final = 4
+    HARD: Final = 5
+    """Not to be tried again on this node."""
+    FATAL: Final = 6
+    """Not to be tried again anywhere."""
+    NOT_INSTALLED: Final = 7
+    NOT_CONNECTED: Final = 8
+    INVALID: Final = 9
+    NO_FENCE_DEVICE: Final = 10
+    NO_SECRETS: Final = 11
+
+
+class ExitStatus:
+    """Exit statuses of resource agents."""
+
+    OK: Final = 0
+    ERROR: Final = 1
+    INVALID_PARAM: Final = 2
+    UNIMPLEMENTED: Final = 3
+    PERMISSION: Final = 4
+    NOT_INSTALLED: Final = 5
+    NOT_CONFIGURED: Final = 6
+    NOT_RUNNING: Final = 7
+    PROMOTED: Final = 8
+    FAILED_PROMOTED: Final = 9
+    DEGRADED: Final = 190
+    DEGRADED_PROMOTED: Final = 191
+
+
+@dataclass(slots=True)
+class RecordedResult:
+    """A recorded operation and its result, which is adapted while the entry is evaluated."""
+
+    operation: HistoryEntry
+    rc: int
+    status: int
+    expected: int
+    is_probe: bool
+    masked: bool
+    """A probe that failed because of missing software or invalid parameters: the resource is not active there."""
+
+
+def read_result(operation: HistoryEntry) -> RecordedResult:
+    """Return the entry with its result as recorded."""
+    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
+    hopeless = (
+        operation.rc in (ExitStatus.NOT_INSTALLED, ExitStatus.INVALID_PARAM)
+        or operation.status == ExecutionStatus.NOT_INSTALLED
+    )
+    return RecordedResult(
+        operation, operation.rc, operation.status, operation.expected_rc, is_probe, is_probe and hopeless
+    )

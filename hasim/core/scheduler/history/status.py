@@ -1,0 +1,257 @@
+"""Reading the histories in the status section: the resource to which each belongs, and its state.
+
+Corresponds to `unpack_status`, `unpack_node_history` and `unpack_lrm_resource` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.cib.status import HistoryEntry
+from hasim.cib.value_parsing import parse_integer
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.ban_scores import ban_everywhere
+from hasim.core.scheduler.history.end_state import finalize_state
+from hasim.core.scheduler.history.evaluation import HistoryState, read_operation
+from hasim.core.scheduler.history.result_codes import UNREADABLE
+from hasim.core.scheduler.history.shutdown_lock import lock_time, read_lock
+from hasim.core.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
+from hasim.core.scheduler.remote import add_remote_node, link_connection
+from hasim.core.scheduler.unclean_nodes import request_stop
+from hasim.core.scheduler.unpack.remote_state import finalize_remote_nodes, is_readable, read_remote_state
+from hasim.core.scheduler.unpack.resources import ResourceBuilder
+from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
+from hasim.core.scores import CauseKind
+
+
+def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
+    """Return the primitive with the configured id `base_id` in the instance to which the history on `node` belongs.
+
+    This is an instance already known to be on the node, else the first one on no node, else a new one beyond clone-max.
+    """
+    chosen = _known_or_spare(clone, node, base_id)
+    if chosen is not None and not chosen.needs_fencing and (not node.online or node.unclean):
+        universal = clone.clone_max == len(clone.cluster.nodes)
+        if not universal:
+            chosen = None
+    if chosen is None:
+        instance = builder.add_instance(clone, len(clone.children), removed=True)
+        chosen = _member(instance, base_id)
+    return chosen
+
+
+def _known_or_spare(clone: Clone, node: Node, base_id: str) -> Primitive | None:
+    spare: Primitive | None = None
+    duplicate = False
+    for instance in clone.children:
+        places = _places(instance)
+        if places and places[0] is node:
+            member = _member(instance, base_id)
+            if member is not None and not member.active_on:
+                return member
+            duplicate = duplicate or member is not None
+        elif not places and not duplicate and spare is None and not instance.blocked:
+            spare = _member(instance, base_id)
+            if spare is not None and spare.pending_node not in (None, node):
+                spare = None
+    return None if duplicate else spare
+
+
+def _places(instance: Resource) -> list[Node]:
+    """Return the nodes where a member is active or has a pending operation, in the order of members."""
+    nodes: list[Node] = []
+    for leaf in instance.leaves():
+        nodes.extend(leaf.active_on)
+        if leaf.pending_node is not None:
+            nodes.append(leaf.pending_node)
+    return nodes
+
+
+def _member(instance: Resource, base_id: str) -> Primitive | None:
+    for leaf in instance.leaves():
+        if base_id in (leaf.configured_id, leaf.id):
+            return leaf
+    return None
+
+
+_INSTANCE = re.compile(r":[0-9]+$")
+
+
+def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
+    """Read the histories of all nodes.
+
+    That of an offline node is read only if fencing or shutdown locks are enabled. Those of remote and guest nodes are
+    read once their connections are found to be active; the rest of them at the end, and only if fencing is enabled.
+    """
+    read: set[Node] = set()
+    progress = True
+    while progress:
+        progress = _read_states(cluster, builder, read)
+    if cluster.options.fencing_enabled:
+        _read_states(cluster, builder, read, everything=True)
+    for container in cluster.containers_to_stop:
+        if container.current_node is not None:
+            request_stop(cluster, container, container.current_node)
+    finalize_remote_nodes(cluster, read)
+
+
+def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
+    """Read the histories that are readable so far, which may make others readable; return whether there were any."""
+    progress = False
+    for state in cluster.node_states:
+        node = state_node(cluster, state)
+        if node is not None and node not in read and (everything or _is_readable(cluster, node)):
+            read.add(node)
+            progress = True
+            _read_state(cluster, builder, node, state)
+    return progress
+
+
+def _is_readable(cluster: WorkingSet, node: Node) -> bool:
+    """Return whether the history of a node can be relied on, as far as is known yet."""
+    if node.is_remote:
+        return is_readable(cluster, node)
+    return cluster.options.fencing_enabled or cluster.options.shutdown_lock or node.online
+
+
+def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state: Element) -> None:
+    if node.is_remote:
+        read_remote_state(cluster, node, state)
+    lists = state.find("lrm", "lrm_resources")
+    for element in lists.all("lrm_resource") if lists is not None else ():
+        _read_history(cluster, builder, node, element)
+    for element in lists.all("lrm_resource") if lists is not None else ():
+        _find_launcher(cluster, element)
+
+
+def _find_launcher(cluster: WorkingSet, element: Element) -> None:
+    """Link a removed resource to the resource that launched it, if that is still configured."""
+    resource, launcher = cluster.resource(element.id), cluster.by_id.get(element.get("container") or "")
+    if resource is None or not resource.removed or resource.launcher is not None or resource is launcher:
+        return
+    if isinstance(launcher, Primitive) and isinstance(resource, Primitive):
+        resource.launcher, resource.was_launched = launcher, False
+        launcher.launched.append(resource)
+        link_connection(cluster, resource)
+
+
+def state_node(cluster: WorkingSet, state: Element) -> Node | None:
+    """Return the node that a ``node_state`` is about, by id, else by name."""
+    return cluster.node(state.id) or cluster.node(state.get("uname") or "")
+
+
+def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
+    operations, by_age = _entries(element)
+    locked = cluster.options.shutdown_lock and lock_time(element) > 0
+    if not element.id or not (operations or locked):
+        return
+    history = ResourceHistory(node, element, list(operations), list(by_age))
+    cluster.histories.append(history)
+    resource = _find(cluster, builder, node, element.id)
+    if resource is None:
+        if not operations:
+            return
+        resource = _create_orphan(cluster, builder, element)
+        if resource is None:
+            return
+    history.resource = resource
+    _note_name(cluster, resource, element.id)
+    if cluster.options.shutdown_lock:
+        read_lock(cluster, resource, node, element)
+    if operations:
+        _evaluate_history(cluster, resource, history)
+
+
+@cache_by_identity(2000)
+def _entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
+    """Return the operations of a history as they stand there, and the oldest first; most histories are as they were."""
+    operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
+    return tuple(operations), tuple(sort_by_age(operations))
+
+
+def read_entry(element: Element) -> HistoryEntry:
+    """Return the operation that an entry records. If its numbers cannot be read, its status is `UNREADABLE`."""
+    operation = HistoryEntry.from_element(element)
+    numbers = (operation.status, "op-status"), (operation.rc, "rc-code")
+    if any(number == -1 and parse_integer(element.get(name)) is None for number, name in numbers):
+        return replace(operation, status=UNREADABLE)
+    return operation
+
+
+def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
+    """Return the configured resource that a history called `name` on `node` belongs to."""
+    resource = cluster.resource(name)
+    base = _INSTANCE.sub("", name)
+    if resource is None:
+        first = cluster.by_id.get(f"{base}:0")
+        if first is not None and not first.unique:
+            resource = first
+    if not isinstance(resource, Primitive):
+        return None
+    clone = resource.top
+    if isinstance(clone, Clone) and not clone.unique:
+        bundle = clone.bundle
+        if bundle is not None:
+            return next((replica.child for replica in bundle.replicas if replica.node is node), None)
+        return instance_for(builder, clone, node, base)
+    return resource
+
+
+def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Element) -> Primitive | None:
+    """Create an orphan: a resource that is in the history but no longer configured."""
+    names = ("id", "class", "provider", "type")
+    known = {name: value for name in names if (value := element.get(name)) is not None}
+    resource = builder.make(Element("primitive", known), removed=True)
+    if not isinstance(resource, Primitive):
+        return None
+    cluster.resources.append(resource)
+    resource.was_launched = element.get("container") is not None
+    if resource.is_remote_connection:
+        node = add_remote_node(cluster, resource.id)
+        cluster.sort_nodes()
+        link_connection(cluster, resource)
+        node.shutting_down = True
+    if cluster.options.stop_removed_resources:
+        ban_everywhere(resource, CauseKind.REMOVED)
+    else:
+        resource.managed = False
+    return resource
+
+
+def _note_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
+    if name != resource.id:
+        resource.history_name = name
+        cluster.by_history_name.setdefault(name, resource)
+
+
+def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+    """Find the state of `resource` on the node from the operations recorded there, the oldest first."""
+    before = resource.role
+    resource.role = Role.UNKNOWN
+    reading = HistoryState(resource, history)
+    for operation in list(history.sorted_operations):
+        read_operation(reading, operation)
+    _note_recurring(cluster, resource, history)
+    finalize_state(reading)
+    wanted = resource.target_role
+    if wanted is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or wanted < resource.next_role):
+        resource.next_role = wanted
+    resource.role = max(resource.role, before)
+
+
+def _note_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+    operations = history.sorted_operations
+    history.start_index, history.stop_index = find_active_range(operations)
+    if not history.node.online:
+        return
+    for operation in find_active_recurring(operations, history.start_index, history.stop_index):
+        task, interval = operation.operation, operation.interval_ms
+        key = f"{resource.id}_{task}_{interval}"
+        cluster.early.append(
+            RequestedAction(RequestedActionKind.RECURRING, resource, history.node, task, interval, key=key)
+        )

@@ -1,0 +1,251 @@
+"""Turning relations into edges between actions, ordering probes, and updating all actions along their edges.
+
+Corresponds to `pcmk__apply_orderings` and `pcmk__order_probes` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.core.resource import Bundle, Clone, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.action import (
+    Action,
+    OrderingEdge,
+    PendingOrdering,
+    connect,
+    operation_key,
+    split_key,
+)
+from hasim.core.scheduler.actions.flags import (
+    ABORTS_MIGRATION,
+    FIRST_IMPLIES_THEN,
+    GUEST_ALLOWED,
+    IF_FIRST_UNMIGRATABLE,
+    IF_ON_SAME_NODE,
+    IF_ON_SAME_NODE_OR_TARGET,
+    IF_REQUIRED_ON_SAME_NODE,
+    NONE,
+    ORDERED,
+    PSEUDO,
+    RUNNABLE,
+    UNRUNNABLE_FIRST_BLOCKS,
+)
+from hasim.core.scheduler.ordering.graph_inputs import is_input
+from hasim.core.scheduler.ordering.interleave import find_interleave_partner
+from hasim.core.scheduler.ordering.update import ActionUpdater
+
+if TYPE_CHECKING:
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+
+def apply_orderings(plan: ActionPlan) -> None:
+    """Create the edges for all relations, and update the actions along them until nothing changes."""
+    for relation in list(plan.relations):
+        _apply(plan, relation)
+    updater = ActionUpdater(plan)
+    for action in reversed(plan.actions):
+        updater.block_colocated(action)
+    _order_probes(plan)
+    for action in reversed(plan.actions):
+        updater.update(action)
+    _drop_illegal(plan)
+
+
+def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
+    if relation.first_resource is not None:
+        for first in _firsts(plan, relation):
+            if relation.then_resource is None:
+                connect(first, relation.then_action, relation.flags)
+            else:
+                _order_after(plan, first, relation)
+    elif relation.then_resource is not None:
+        _order_after(plan, relation.first_action, relation)
+    else:
+        connect(relation.first_action, relation.then_action, relation.flags)
+
+
+def _actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
+    actions = plan.find(resource, key)
+    if actions or key.startswith(f"{resource.id}_"):
+        return actions
+    _, task, interval = split_key(key)
+    return plan.find(resource, operation_key(resource.id, task, interval))
+
+
+def _firsts(plan: ActionPlan, relation: PendingOrdering) -> list[Action]:
+    """The actions that come first in a relation. A missing one may be created, as an optional action without a node."""
+    resource = relation.first_resource
+    assert resource is not None
+    if relation.first_action is not None:
+        return [relation.first_action]
+    actions = _actions(plan, resource, relation.first_key)
+    if actions or resource is relation.then_resource:
+        return actions
+    _, task, interval = split_key(relation.first_key)
+    if task == "stop" and resource.current_role is Role.STOPPED:
+        return []
+    if task == "demote" and resource.current_role is Role.UNPROMOTED:
+        return []
+    return [plan.get(resource, task, None, optional=True, interval=interval)]
+
+
+def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrdering) -> None:
+    resource = relation.then_resource
+    assert resource is not None
+    flags = relation.flags
+    if first is not None and first.flags & ABORTS_MIGRATION and first.resource is resource:
+        flags &= ~FIRST_IMPLIES_THEN
+    thens = [relation.then_action] if relation.then_action is not None else _actions(plan, resource, relation.then_key)
+    for then in thens:
+        if first is not None:
+            connect(first, then, flags)
+        elif flags & FIRST_IMPLIES_THEN:
+            then.flags &= ~RUNNABLE
+
+
+# probes
+
+
+def _order_probes(plan: ActionPlan) -> None:
+    if not any(action.key.endswith("_monitor_0") for action in plan.actions):
+        return
+    for leaf in plan.cluster.leaves():
+        _order_probes_of(plan, leaf)
+    for relation in list(plan.relations):
+        _order_probes_like_stop(plan, relation)
+
+
+def _probes(plan: ActionPlan, resource: Resource) -> list[Action]:
+    return plan.find(resource, operation_key(resource.id, "monitor"))
+
+
+def _order_probes_of(plan: ActionPlan, resource: Primitive) -> None:
+    """Order the probes of a resource before the stops of those that would be restarted if it had to be started."""
+    for probe in _probes(plan, resource):
+        visited: set[int] = set()
+        for edge in reversed(probe.after):
+            _gate_instances(plan, probe, edge)
+            _order_before_restarts(plan, probe, edge.action, visited)
+
+
+def _gate_instances(plan: ActionPlan, probe: Action, edge: OrderingEdge) -> None:
+    """If a probe cannot be run, keep the inactive instances of its clone from starting."""
+    then = edge.action
+    assert probe.resource is not None
+    own_clone = isinstance(then.resource, Clone) and then.resource is probe.resource.top
+    if not own_clone or then.task != "start" or probe.runnable or edge.flags & UNRUNNABLE_FIRST_BLOCKS:
+        return
+    for start in reversed(then.after):
+        resource = start.action.resource
+        if resource is None or start.action.task != "start" or resource.is_active():
+            continue
+        if then.resource is not None and then.resource.contains(resource):
+            connect(probe, start.action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
+
+
+_DOWN = {"start": "stop", "promote": "demote"}
+
+
+def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visited: set[int]) -> None:
+    if after.id in visited:
+        return
+    visited.add(after.id)
+    resource = after.resource
+    if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _DOWN:
+        for down in plan.find(resource, operation_key(resource.id, _DOWN[after.task])):
+            if not down.flags & PSEUDO:
+                connect(probe, down, ORDERED)
+    for edge in reversed(after.after):
+        if not edge.flags & FIRST_IMPLIES_THEN and not _leads_into(probe, after, edge.action):
+            continue
+        _order_before_restarts(plan, probe, edge.action, visited)
+
+
+def _leads_into(probe: Action, after: Action, then: Action) -> bool:
+    """Return whether an edge leads from an action of a group, clone or bundle to that of one of its parts.
+
+    The parent of the probed resource does not count. Of an interleaved clone, only the instance on the same node as the
+    probed resource counts.
+    """
+    collective, part = after.resource, then.resource
+    assert probe.resource is not None
+    if collective is None or isinstance(collective, Primitive) or part is None or isinstance(part, (Clone, Bundle)):
+        return False
+    if probe.resource.parent is collective or part.parent is not collective:
+        return False
+    if isinstance(collective, (Clone, Bundle)) and collective.interleave:
+        return find_interleave_partner(probe.resource, collective, current=False) is part
+    return True
+
+
+def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None:
+    """Order the probes of a resource before everything that its stop is ordered before."""
+    first, then = relation.first_resource, relation.then_resource
+    if first is None or first is then or not _is_stop(relation):
+        return
+    if then is not None and first.launcher is then and _then_task(relation) == "stop":
+        return
+    flags = relation.flags
+    if flags not in (IF_REQUIRED_ON_SAME_NODE, IF_ON_SAME_NODE_OR_TARGET):
+        flags = ORDERED | (flags & (IF_ON_SAME_NODE | IF_FIRST_UNMIGRATABLE))
+    thens = [relation.then_action] if relation.then_action is not None else []
+    if not thens and then is not None:
+        thens = _actions(plan, then, relation.then_key)
+    for probe in _probes(plan, first):
+        for action in thens:
+            if action is not None and _may_wait_for(probe, action):
+                connect(probe, action, flags)
+
+
+def _may_wait_for(probe: Action, then: Action) -> bool:
+    """Whether `then` may be ordered after a probe: not the unfencing of its node, nor the shutdown of another node."""
+    if then.task == "stonith":
+        same = then.node is probe.node
+        return not (same and then.meta.get("stonith_action") == "on")
+    return then.task != "do_shutdown" or then.node is probe.node
+
+
+def _is_stop(relation: PendingOrdering) -> bool:
+    if relation.first_action is not None:
+        return relation.first_action.task == "stop"
+    assert relation.first_resource is not None
+    return relation.first_key == operation_key(relation.first_resource.id, "stop")
+
+
+def _then_task(relation: PendingOrdering) -> str:
+    if relation.then_action is not None:
+        return relation.then_action.task
+    return split_key(relation.then_key)[1]
+
+
+# illegal edges
+
+
+def _drop_illegal(plan: ActionPlan) -> None:
+    for action in reversed(plan.actions):
+        resource = action.resource
+        if resource is not None and (resource.launched or action.task == "migrate_to"):
+            for edge in action.before:
+                if _is_illegal(edge, action, resource):
+                    edge.flags = NONE
+
+
+def _is_illegal(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
+    if resource.launched and edge.action.resource is not None and not edge.flags & GUEST_ALLOWED:
+        node = edge.action.node
+        if node is not None and node.connection is not None and node.connection in resource.launched:
+            return True
+    if action.task != "migrate_to" or not edge.flags & IF_ON_SAME_NODE_OR_TARGET:
+        return False
+    return _closes_loop(action, action, edge, set())
+
+
+def _closes_loop(goal: Action, action: Action, edge: OrderingEdge, seen: set[int]) -> bool:
+    """Return whether following what an action waits for leads back to `goal`."""
+    if edge.action.id in seen or not is_input(action, edge):
+        return False
+    if edge.action is goal:
+        return True
+    seen.add(edge.action.id)
+    return any(_closes_loop(goal, edge.action, earlier, seen) for earlier in reversed(edge.action.before))

@@ -1,0 +1,310 @@
+"""Relations for the configured orderings, and for those that mandatory anti-colocations imply.
+
+Corresponds to `pcmk__unpack_ordering` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from hasim.cib.score import parse_score
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.resource import Clone, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.action import Action, operation_key
+from hasim.core.scheduler.actions.flags import (
+    ASYMMETRIC,
+    FIRST_IMPLIES_THEN,
+    FIRST_IMPLIES_THEN_GRAPHED,
+    IF_REQUIRED_ON_SAME_NODE,
+    MIN_RUNNABLE,
+    ORDERED,
+    SERIALIZE,
+    THEN_IMPLIES_FIRST,
+    UNRUNNABLE_FIRST_BLOCKS,
+)
+from hasim.core.scheduler.constraint_targets import find_resource, resolve, resource_sets, set_members
+
+if TYPE_CHECKING:
+    from hasim.cib.element import Element
+    from hasim.core.constraints import Colocation
+    from hasim.core.scheduler.actions.plan import ActionPlan
+
+
+class OrderKind(StrEnum):
+    """How strict an ordering is."""
+
+    OPTIONAL = "Optional"
+    MANDATORY = "Mandatory"
+    SERIALIZE = "Serialize"
+
+
+class OrderSymmetry(StrEnum):
+    """The direction in which an ordering is applied. INVERSE means the opposite tasks in reverse order."""
+
+    ASYMMETRIC = "asymmetric"
+    SYMMETRIC = "symmetric"
+    INVERSE = "inverse"
+
+
+INVERSE = {
+    "start": "stop",
+    "stop": "start",
+    "promote": "demote",
+    "demote": "promote",
+    "promoted": "demoted",
+    "demoted": "promoted",
+    "running": "stopped",
+    "stopped": "running",
+}
+
+
+def order_anti_colocated(plan: ActionPlan, colocation: Colocation) -> None:
+    """Have each of two resources that must not be together leave a node before the other one starts there."""
+    dependent = (colocation.dependent, colocation.dependent_role)
+    primary = (colocation.primary, colocation.primary_role)
+    for (first, first_role), (then, then_role) in ((dependent, primary), (primary, dependent)):
+        for down in _losing(first_role):
+            for up in _gaining(then_role):
+                plan.order_tasks(first, down, then, up, IF_REQUIRED_ON_SAME_NODE)
+
+
+def _losing(role: Role) -> Sequence[str]:
+    if role is Role.PROMOTED:
+        return ("demote",)
+    return ("stop", "promote") if role is Role.UNPROMOTED else ("stop",)
+
+
+def _gaining(role: Role) -> Sequence[str]:
+    if role is Role.PROMOTED:
+        return ("promote",)
+    return ("start", "demote") if role is Role.UNPROMOTED else ("start",)
+
+
+def order_configured(plan: ActionPlan, element: Element) -> None:
+    """Add the relations of one ``rsc_order`` element."""
+    kind = read_order_kind(element)
+    symmetric = _is_symmetric(element, kind)
+    if element.all("resource_set"):
+        _order_sets(plan, element, kind, symmetric=symmetric)
+        return
+    first, then = element.get("first") or "", element.get("then") or ""
+    first_set = _side(plan, first, element.get("first-action") or "")
+    then_set = _side(plan, then, element.get("then-action") or "")
+    if not first_set.members or not then_set.members:
+        return
+    if first_set.expanded or then_set.expanded:
+        _order_two_sets(plan, first_set, then_set, kind, symmetric=symmetric)
+        return
+    first_task = first_set.task or "start"
+    step = _OrderedPair(first_set.members[0], first_task, then_set.members[0], then_set.task or first_task)
+    _order_simple(plan, element, step, kind, symmetric=symmetric)
+
+
+def read_order_kind(element: Element) -> OrderKind:
+    """Return the kind of an ordering or resource set; older configurations express it as a score."""
+    text = element.get("kind")
+    if text is not None:
+        matches = [kind for kind in OrderKind if kind.lower() == text.lower()]
+        return matches[0] if matches else OrderKind.MANDATORY
+    score = element.get("score")
+    return OrderKind.OPTIONAL if score is not None and parse_score(score) == 0 else OrderKind.MANDATORY
+
+
+def _is_symmetric(element: Element, kind: OrderKind) -> bool:
+    symmetrical = parse_boolean(element.get("symmetrical"))
+    if symmetrical is None:
+        return kind is not OrderKind.SERIALIZE
+    return symmetrical and kind is not OrderKind.SERIALIZE
+
+
+def _flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
+    if kind is OrderKind.OPTIONAL:
+        return ORDERED
+    if kind is OrderKind.SERIALIZE:
+        return SERIALIZE
+    if mode is OrderSymmetry.ASYMMETRIC:
+        return ORDERED | ASYMMETRIC
+    if mode is OrderSymmetry.INVERSE:
+        return ORDERED | THEN_IMPLIES_FIRST
+    gates = UNRUNNABLE_FIRST_BLOCKS if first_task in ("start", "promote", "migrate_from") else 0
+    return ORDERED | FIRST_IMPLIES_THEN | gates
+
+
+@dataclass(frozen=True, slots=True)
+class _OrderedPair:
+    """One task of a resource, and the task of another that goes after it."""
+
+    first: Resource
+    first_task: str
+    then: Resource
+    then_task: str
+
+
+def _order_simple(plan: ActionPlan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
+    flags = _flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    minimum = _minimum_instances(element, step.first)
+    if minimum:
+        _order_minimum(plan, element.id, step, flags, minimum)
+    else:
+        plan.order_tasks(step.first, step.first_task, step.then, step.then_task, flags)
+    if symmetric and step.first_task in INVERSE and step.then_task in INVERSE:
+        first, then = INVERSE[step.first_task], INVERSE[step.then_task]
+        plan.order_tasks(step.then, then, step.first, first, _flags(kind, first, OrderSymmetry.INVERSE))
+
+
+def _minimum_instances(element: Element, first: Resource) -> int:
+    """How many instances of the clone `first` must be active before the other resource may start; 0 = all of them."""
+    if not isinstance(first, Clone):
+        return 0
+    minimum = first.meta.get("clone-min")
+    if minimum is not None:
+        return max(parse_integer(minimum) or 0, 0)
+    return 1 if parse_boolean(element.get("require-all")) is False else 0
+
+
+def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
+    counter = plan.pseudo(f"clone-one-or-more:{id}")
+    counter.required_runnable = minimum
+    for child in step.first.children:
+        task = operation_key(child.id, step.first_task)
+        plan.order(child, task, None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
+    then = operation_key(step.then.id, step.then_task)
+    plan.order(None, counter, step.then, then, flags | UNRUNNABLE_FIRST_BLOCKS)
+
+
+# resource sets
+
+
+@dataclass(frozen=True, slots=True)
+class _ResourceSet:
+    """One side of an ordering: several resources with the same task."""
+
+    id: str
+    members: Sequence[Resource]
+    task: str
+    """Empty where the set names none."""
+    sequential: bool | None = None
+    require_all: bool = True
+    expanded: bool = False
+    """Made from a tag or template rather than written as a set."""
+    kind: OrderKind | None = None
+
+
+def _side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
+    """One side of an ordering without resource sets, given by `name`; it has no members if the name is unknown."""
+    resource = find_resource(plan.cluster, name)
+    if resource is not None:
+        return _ResourceSet(name, [_outermost(resource)], task)
+    return _ResourceSet(name, resolve(plan.cluster, name), task, sequential=False, expanded=True)
+
+
+def _outermost(resource: Resource) -> Resource:
+    """Return the clone of `resource`, if that is (part of) an instance; else `resource` itself."""
+    return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
+
+
+def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
+    members = set_members(plan.cluster, element)
+    require_all = parse_boolean(element.get("require-all"))
+    task = element.get("action") or ""
+    sequential = element.get("sequential")
+    return _ResourceSet(
+        element.id,
+        members,
+        task,
+        sequential=None if sequential is None else is_true(sequential),
+        require_all=require_all is not False or task in ("stop", "demote"),
+        kind=read_order_kind(element) if element.get("kind") is not None else None,
+    )
+
+
+def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
+    previous: _ResourceSet | None = None
+    for child in resource_sets(plan.cluster, element):
+        current = _read_set(plan, child)
+        if not current.members:
+            continue
+        own = current.kind or kind
+        _order_inside(plan, current, own, symmetric=_set_symmetric(child, element, own))
+        if previous is not None:
+            _order_two_sets(plan, previous, current, kind, symmetric=symmetric)
+        previous = current
+
+
+def _set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
+    text = element.get("symmetrical", constraint.get("symmetrical"))
+    symmetrical = parse_boolean(text)
+    return (symmetrical is not False) and kind is not OrderKind.SERIALIZE
+
+
+def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
+    members = current.members
+    task = current.task or "start"
+    if len(members) < 2:
+        return
+    flags = _flags(kind, task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    if kind is OrderKind.SERIALIZE:
+        for index, first in enumerate(members):
+            for then in members[index + 1 :]:
+                plan.order_tasks(first, task, then, task, flags)
+        return
+    if current.sequential is False:
+        return
+    for first, then in pairwise(members):
+        plan.order_tasks(first, task, then, task, flags)
+    if symmetric and task in INVERSE:
+        task = INVERSE[task]
+        flags = _flags(kind, task, OrderSymmetry.INVERSE)
+        for first, then in pairwise(members):
+            plan.order_tasks(then, task, first, task, flags)
+
+
+def _order_two_sets(
+    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, *, symmetric: bool
+) -> None:
+    _order_set_pair(plan, first, then, kind, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    if symmetric:
+        _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
+
+
+def _set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
+    task = resource_set.task or "start"
+    return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
+
+
+def _order_set_pair(
+    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry
+) -> None:
+    first_task, then_task = _set_task(first, mode), _set_task(then, mode)
+    flags = _flags(kind, first_task, mode)
+    if not (first.require_all or first_task in ("stop", "demote")):
+        counter = _count_any(plan, first, first_task)
+        for member in then.members:
+            plan.order(None, counter, member, operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
+        return
+    inverse = mode is OrderSymmetry.INVERSE
+    firsts = _end(first, last=not inverse)
+    thens = _end(then, last=inverse)
+    for first_resource in firsts:
+        for then_resource in thens:
+            plan.order_tasks(first_resource, first_task, then_resource, then_task, flags)
+
+
+def _end(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
+    """Return the last (or first) member of a set that is explicitly sequential, else all members."""
+    if not resource_set.sequential:
+        return resource_set.members
+    return resource_set.members[-1:] if last else resource_set.members[:1]
+
+
+def _count_any(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
+    counter = plan.pseudo(f"one-or-more:{first.id}")
+    counter.required_runnable = 1
+    for member in first.members:
+        plan.order(member, operation_key(member.id, task), None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
+    return counter

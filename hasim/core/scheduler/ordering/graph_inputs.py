@@ -1,0 +1,96 @@
+"""Deciding which actions go into the transition, and for which of its predecessors each of them waits.
+
+Corresponds to `should_add_input_to_graph` and `pcmk__graph_has_loop` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.core.node import NodeKind
+from hasim.core.resource import Clone
+from hasim.core.scheduler.actions.action import Action, OrderingEdge
+from hasim.core.scheduler.actions.flags import (
+    FIRST_IMPLIES_THEN_GRAPHED,
+    FORCED,
+    IF_FIRST_UNMIGRATABLE,
+    IF_ON_SAME_NODE_OR_TARGET,
+    IF_REQUIRED_ON_SAME_NODE,
+    IN_GRAPH,
+    MIGRATABLE,
+    MIN_RUNNABLE,
+    NONE,
+    ON_DC,
+    OPTIONAL,
+    ORDERED,
+    PSEUDO,
+    RUNNABLE,
+    THEN_IMPLIES_FIRST_GRAPHED,
+    UNMIGRATABLE_THEN_BLOCKS,
+)
+
+_WEAK = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN_GRAPHED | ORDERED
+
+
+def is_eligible(action: Action) -> bool:
+    """Return whether an action goes into the transition."""
+    if not action.flags & RUNNABLE:
+        return False
+    if action.flags & OPTIONAL and not action.flags & FORCED:
+        return False
+    resource, node = action.resource, action.node
+    if resource is not None and not resource.managed and action.task != "monitor" and not action.interval:
+        return False
+    if action.flags & PSEUDO or action.task in ("stonith", "do_shutdown"):
+        return True
+    if node is None:
+        return False
+    if action.flags & ON_DC or (node.kind is NodeKind.GUEST and not node.needs_reset):
+        return True
+    return node.online and not node.unclean
+
+
+def is_input(action: Action, edge: OrderingEdge) -> bool:
+    """Whether an action waits for the one at the other end of an edge. An edge without effect loses its flags."""
+    predecessor, meaning = edge.action, edge.flags
+    if meaning == NONE:
+        return False
+    if not predecessor.flags & RUNNABLE:
+        if not meaning & ~_WEAK or meaning & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
+            return False
+    if predecessor.flags & MIGRATABLE and (
+        meaning & IF_FIRST_UNMIGRATABLE or (meaning == ORDERED and predecessor.key.endswith("_stop_0"))
+    ):
+        return False
+    if meaning == IF_ON_SAME_NODE_OR_TARGET:
+        if _is_void_for_capacity(action, predecessor):
+            edge.flags = NONE
+            return False
+    elif meaning == IF_REQUIRED_ON_SAME_NODE:
+        elsewhere = action.node is not None and predecessor.node is not None and action.node is not predecessor.node
+        if elsewhere or predecessor.flags & OPTIONAL:
+            edge.flags = NONE
+            return False
+    else:
+        return not _is_lost_stop(action, predecessor) and _is_shown(predecessor)
+    return True
+
+
+def _is_shown(action: Action) -> bool:
+    return not action.flags & OPTIONAL or bool(action.flags & (FORCED | IN_GRAPH)) or is_eligible(action)
+
+
+def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
+    """Return whether `action` needs none of the capacity that `given` frees: it concerns another node.
+
+    A live migration needs capacity on its target.
+    """
+    if action.resource is not None and action.task == "migrate_to":
+        return predecessor.node is None or action.resource.assigned_nodes[:1] != [predecessor.node]
+    return predecessor.node is None or predecessor.node is not action.node or bool(predecessor.flags & OPTIONAL)
+
+
+def _is_lost_stop(action: Action, predecessor: Action) -> bool:
+    """Whether `given` is the stop of a failed, unmanaged resource, for which an action of a clone does not wait."""
+    resource = predecessor.resource
+    if resource is None or resource is action.resource or predecessor.task != "stop":
+        return False
+    return resource.failed and not resource.managed and isinstance(action.resource, Clone)

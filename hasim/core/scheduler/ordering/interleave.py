@@ -1,0 +1,67 @@
+"""Finding the instance of a clone on the same node as another resource, and unassigning one without a partner.
+
+Corresponds to `pcmk__find_compatible_instance` and `unassign_if_mandatory` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.flags import OPTIONAL, RUNNABLE
+from hasim.core.scheduler.placement.node_assignment import unassign
+from hasim.core.scheduler.placement.node_order import sort_by_preference
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.resource import Bundle, Clone, Primitive, Resource
+
+
+def single_node(resource: Resource, *, current: bool) -> Node | None:
+    """The only node on which a resource is active (`current`) or to which it is assigned; None if not exactly one."""
+    nodes = resource.current_nodes if current else resource.assigned_nodes
+    return nodes[0] if len(nodes) == 1 else None
+
+
+def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
+    """The first instance of `clone` on the node of `resource`; if that has none, on the best of its allowed nodes."""
+    node = single_node(resource, current=current)
+    if node is not None:
+        return next((instance for place, instance in _placed(clone, current=current) if place is node), None)
+    first_on: dict[Node, Resource] = {}
+    for place, instance in _placed(clone, current=current):
+        first_on.setdefault(place, instance)
+    if not first_on:
+        return None
+    nodes = (entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values()))
+    return next((first_on[node] for node in nodes if node in first_on), None)
+
+
+def _placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
+    """Return the instances that are on exactly one node and not blocked, in list order."""
+    for instance in clone.instances:
+        node = single_node(instance, current=current)
+        if node is not None and not instance.is_blocked:
+            yield node, instance
+
+
+def withdraw_instance(instance: Resource) -> bool:
+    """Unassign an instance, so that it will run nowhere; return whether it was assigned to a node."""
+    changed = False
+    for leaf in instance.leaves():
+        changed = changed or leaf.assigned is not None
+        unassign(leaf)
+        leaf.decided = True
+        leaf.next_role = Role.STOPPED
+        adapt_to_no_node(leaf)
+    return changed
+
+
+def adapt_to_no_node(leaf: Primitive) -> None:
+    """Adapt the current actions of a primitive that is assigned to no node: it must stop, and cannot start."""
+    for action in leaf.actions:
+        if action.task == "stop":
+            action.flags &= ~OPTIONAL
+        elif action.task == "start" or (action.interval and action.meta.get("op_target_rc") != "7"):
+            action.flags &= ~RUNNABLE

@@ -1,0 +1,346 @@
+"""Updating two actions according to the edge between them.
+
+Each flag of an edge is applied separately, and how depends on the kind of resource. For a primitive, its action is
+updated; for a group, clone or bundle, its own action and then those of its parts. Between interleaved clones, the flag
+is applied to each pair of instances on the same node instead.
+
+Corresponds to `pcmk__update_ordered_actions`, `pcmk__group_update_ordered_actions` and
+`pcmk__instance_update_ordered_actions` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.cib.value_parsing import is_true
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.action import Action, OrderingEdge, connect
+from hasim.core.scheduler.actions.collective_flags import action_flags, task_of_instance
+from hasim.core.scheduler.actions.flags import (
+    ASYMMETRIC,
+    FIRST_ELSE_THEN,
+    FIRST_IMPLIES_SAME_NODE_THEN,
+    FIRST_IMPLIES_THEN,
+    FIRST_IMPLIES_THEN_GRAPHED,
+    FORCED,
+    INTERMEDIATE_STOP,
+    MIGRATABLE,
+    MIN_RUNNABLE,
+    NESTED_REMOTE_PROBE,
+    NONE,
+    OPTIONAL,
+    ORDERED,
+    PROMOTED_THEN_IMPLIES_FIRST,
+    PSEUDO,
+    RUNNABLE,
+    THEN_IMPLIES_FIRST,
+    THEN_IMPLIES_FIRST_GRAPHED,
+    UNMIGRATABLE_THEN_BLOCKS,
+    UNRUNNABLE_FIRST_BLOCKS,
+)
+from hasim.core.scheduler.actions.plan import clear
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.scheduler.ordering.update import ActionUpdater
+
+FIRST: int = 1
+"""The first action was changed."""
+THEN: int = 2
+"""The second action was changed."""
+
+
+def propagate(
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: OrderingEdge
+) -> int:
+    """Apply all flags of an edge; return which of its actions were changed, as `FIRST` and `THEN` combined."""
+    node = then.node
+    if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
+        edge.flags = (edge.flags & ~FIRST_IMPLIES_SAME_NODE_THEN) | FIRST_IMPLIES_THEN
+        node = first.node
+    meaning = edge.flags
+    changed = 0
+    if meaning & FIRST_IMPLIES_THEN:
+        if then.resource is not None:
+            flags = first_flags & OPTIONAL
+            changed |= apply(updater, first, then, node, flags, OPTIONAL, FIRST_IMPLIES_THEN, then.resource)
+        elif not first_flags & OPTIONAL and clear(then, OPTIONAL, first):
+            changed |= THEN
+    if meaning & INTERMEDIATE_STOP and then.resource is not None:
+        changed |= apply(updater, first, then, node, first_flags, OPTIONAL | RUNNABLE, INTERMEDIATE_STOP, then.resource)
+    if meaning & THEN_IMPLIES_FIRST:
+        if first.resource is not None:
+            changed |= apply(updater, first, then, node, first_flags, OPTIONAL, THEN_IMPLIES_FIRST, first.resource)
+        elif not first_flags & OPTIONAL and clear(first, RUNNABLE, then):
+            changed |= FIRST
+    if meaning & PROMOTED_THEN_IMPLIES_FIRST and then.resource is not None:
+        flags = first_flags & OPTIONAL
+        changed |= apply(updater, first, then, node, flags, OPTIONAL, PROMOTED_THEN_IMPLIES_FIRST, then.resource)
+    if meaning & MIN_RUNNABLE:
+        changed |= _count(updater, first, then, first_flags, node)
+    if meaning & NESTED_REMOTE_PROBE:
+        _resolve_nested_probe(first, first_flags, edge)
+    changed |= _propagate_gates(updater, first, then, first_flags, edge.flags, node)
+    if edge.flags & (FIRST_IMPLIES_THEN_GRAPHED | THEN_IMPLIES_FIRST_GRAPHED):
+        _show(first, then, first_flags, then_flags, edge.flags)
+    if first.resource is not None and first.resource.blocked:
+        changed |= _block_after_blocked_stop(first, then, first.resource, edge.flags)
+    return changed
+
+
+def _count(updater: ActionUpdater, first: Action, then: Action, first_flags: int, node: Node | None) -> int:
+    if then.resource is not None:
+        return apply(updater, first, then, node, first_flags, RUNNABLE, MIN_RUNNABLE, then.resource)
+    if first_flags & RUNNABLE:
+        then.runnable_count += 1
+        if then.runnable_count >= then.required_runnable and not then.flags & RUNNABLE:
+            then.flags |= RUNNABLE
+            return THEN
+    return 0
+
+
+def _resolve_nested_probe(first: Action, first_flags: int, edge: OrderingEdge) -> None:
+    if not first_flags & RUNNABLE and first.resource is not None and first.resource.active_on:
+        edge.flags = NONE
+    else:
+        edge.flags |= UNRUNNABLE_FIRST_BLOCKS
+
+
+_GATES = (
+    (UNMIGRATABLE_THEN_BLOCKS, OPTIONAL),
+    (FIRST_ELSE_THEN, OPTIONAL),
+    (ORDERED, RUNNABLE),
+    (ASYMMETRIC, RUNNABLE),
+)
+
+
+def _propagate_gates(
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, meaning: int, node: Node | None
+) -> int:
+    changed = 0
+    if meaning & UNRUNNABLE_FIRST_BLOCKS:
+        if then.resource is not None:
+            changed |= apply(updater, first, then, node, first_flags, RUNNABLE, UNRUNNABLE_FIRST_BLOCKS, then.resource)
+        elif not first_flags & RUNNABLE and clear(then, RUNNABLE, first):
+            changed |= THEN
+    if then.resource is not None:
+        for step, wanted in _GATES:
+            if meaning & step:
+                changed |= apply(updater, first, then, node, first_flags, wanted, step, then.resource)
+    return changed
+
+
+def _show(first: Action, then: Action, first_flags: int, then_flags: int, meaning: int) -> None:
+    if meaning & FIRST_IMPLIES_THEN_GRAPHED and first.flags & RUNNABLE and not first_flags & OPTIONAL:
+        then.flags |= FORCED
+    if meaning & THEN_IMPLIES_FIRST_GRAPHED and not then_flags & OPTIONAL:
+        first.flags |= FORCED
+
+
+def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, meaning: int) -> int:
+    if not meaning & (FIRST_IMPLIES_THEN | THEN_IMPLIES_FIRST | INTERMEDIATE_STOP):
+        return 0
+    stuck = not blocked.managed and not first.flags & RUNNABLE and first.task == "stop"
+    if not stuck or not then.flags & RUNNABLE:
+        return 0
+    then.flags &= ~RUNNABLE  # `clear` would also set a reason
+    return THEN
+
+
+def apply(
+    updater: ActionUpdater,
+    first: Action,
+    then: Action,
+    node: Node | None,
+    flags: int,
+    wanted: int,
+    step: int,
+    by: Resource,
+) -> int:
+    """Apply one flag of an edge (`step`) in the way that the kind of the resource `by` demands.
+
+    `flags` are those of `first` as the edge sees them, `wanted` the flags of actions that the step may look at. Returns
+    which actions were changed, as `propagate` does.
+    """
+    if isinstance(by, Primitive):
+        return _apply_primitive(updater, first, then, flags, wanted, step)
+    if isinstance(by, Group):
+        return _apply_group(updater, first, then, node, flags, wanted, step)
+    return _apply_clone(updater, first, then, node, flags, wanted, step)
+
+
+def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
+    before = (first.flags, then.flags)
+    if step == ASYMMETRIC:
+        _require_order(first, then)
+    elif step == THEN_IMPLIES_FIRST:
+        if not before[1] & OPTIONAL:
+            _pull_first(first, then, flags, wanted, before[0])
+    elif step == PROMOTED_THEN_IMPLIES_FIRST:
+        _pull_first_of_promoted(first, then, wanted)
+    elif wanted & OPTIONAL and step == UNMIGRATABLE_THEN_BLOCKS:
+        if then.flags & (MIGRATABLE | RUNNABLE) != MIGRATABLE | RUNNABLE:
+            clear(first, RUNNABLE, then)
+        if not then.flags & OPTIONAL:
+            clear(first, OPTIONAL, then)
+    elif wanted & OPTIONAL and step == FIRST_ELSE_THEN:
+        if not first.flags & RUNNABLE:
+            clear(then, MIGRATABLE, first)
+            then.flags &= ~PSEUDO
+    elif wanted & RUNNABLE and step == UNRUNNABLE_FIRST_BLOCKS:
+        if then.flags & RUNNABLE and not flags & RUNNABLE:
+            clear(then, RUNNABLE, first)
+            clear(then, MIGRATABLE, first)
+    elif wanted & OPTIONAL and step == FIRST_IMPLIES_THEN:
+        if then.flags & OPTIONAL and not flags & OPTIONAL and not first.flags & MIGRATABLE:
+            clear(then, OPTIONAL, first)
+    elif step == INTERMEDIATE_STOP:
+        _join_restart(first, then, wanted)
+    changed = 0
+    if then.flags != before[1]:
+        changed |= THEN
+        if then.resource is not None and then.resource.parent is not None:
+            updater.update(then)
+    if first.flags != before[0]:
+        changed |= FIRST
+    return changed
+
+
+def _require_order(first: Action, then: Action) -> None:
+    """Apply an asymmetric ordering: `then` cannot run if `first` cannot, unless it has nothing left to do."""
+    resource = then.resource
+    if resource is None or first.flags & RUNNABLE:
+        return
+    if then.flags & OPTIONAL:
+        stopped = resource.current_role is Role.STOPPED and then.task == "stop"
+        started = (
+            resource.current_role >= Role.STARTED and then.task == "start" and resource.current_nodes == [then.node]
+        )
+        if stopped or started:
+            return
+    clear(then, OPTIONAL, first)
+    clear(then, RUNNABLE, first)
+
+
+def _pull_first(first: Action, then: Action, flags: int, wanted: int, before: int) -> None:
+    if wanted & OPTIONAL and not flags & OPTIONAL and before & OPTIONAL:
+        clear(first, OPTIONAL, then)
+    if flags & MIGRATABLE and not then.flags & MIGRATABLE:
+        clear(first, MIGRATABLE, then)
+
+
+def _pull_first_of_promoted(first: Action, then: Action, wanted: int) -> None:
+    resource = then.resource
+    if resource is None or resource.current_role is not Role.PROMOTED:
+        return
+    if wanted & OPTIONAL and not then.flags & OPTIONAL:
+        clear(first, OPTIONAL, then)
+        if not then.flags & MIGRATABLE:
+            clear(first, MIGRATABLE, then)
+
+
+def _join_restart(first: Action, then: Action, wanted: int) -> None:
+    """Link a stop (`first`) to the action after it.
+
+    If `then` is required or cannot run, the stop is required. If a required stop cannot run, `then` cannot either.
+    """
+    resource = then.resource
+    pulled = wanted & OPTIONAL and not then.flags & OPTIONAL
+    stuck = (
+        wanted & RUNNABLE
+        and not then.flags & RUNNABLE
+        and resource is not None
+        and resource.managed
+        and resource is first.resource
+    )
+    if not pulled and not stuck:
+        return
+    if first.flags & RUNNABLE:
+        clear(first, OPTIONAL, then)
+    if not then.flags & OPTIONAL:
+        clear(first, OPTIONAL, then)
+    if not then.flags & MIGRATABLE:
+        clear(first, MIGRATABLE, then)
+    if not first.flags & OPTIONAL and not first.flags & RUNNABLE:
+        clear(then, RUNNABLE, first)
+
+
+def _apply_group(
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+) -> int:
+    changed = _apply_primitive(updater, first, then, flags, wanted, step)
+    resource = then.resource
+    for member in resource.children if resource is not None else ():
+        action = updater.plan.newest(member, then.task, node)
+        if action is not None:
+            changed |= apply(updater, first, action, node, flags, wanted, step, member)
+    return changed
+
+
+def _apply_clone(
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+) -> int:
+    resource = then.resource
+    if resource is None:
+        return 0
+    if _is_interleaved(first, then):
+        return _apply_interleaved(updater, first, then, node, wanted, step)
+    changed = _apply_primitive(updater, first, then, flags, wanted, step)
+    for instance in resource.instances:
+        action = updater.plan.newest(instance, then.task, node)
+        if action is None or not action_flags(updater.plan, action, node) & RUNNABLE:
+            continue
+        result = apply(updater, first, action, node, flags, wanted, step, instance)
+        changed |= result
+        if result & THEN:
+            updater.update_after(action)
+    return changed
+
+
+def _is_interleaved(first: Action, then: Action) -> bool:
+    """Return whether an ordering of two clones (or bundles) applies to pairs of instances on the same node."""
+    first_resource, then_resource = first.resource, then.resource
+    if (
+        not isinstance(first_resource, (Clone, Bundle))
+        or not isinstance(then_resource, (Clone, Bundle))
+        or first_resource is then_resource
+    ):
+        return False
+    concerned = first_resource if then.key.endswith(("_stop_0", "_demote_0")) else then_resource
+    return is_true(concerned.meta.get("interleave", ""))
+
+
+def _apply_interleaved(
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, wanted: int, step: int
+) -> int:
+    assert isinstance(first.resource, (Clone, Bundle))
+    assert isinstance(then.resource, (Clone, Bundle))
+    current = first.key.endswith(("_stopped_0", "_demoted_0"))
+    changed = 0
+    for then_instance in then.resource.instances:
+        first_instance = updater.compatible_instance(then_instance, first.resource, current=current)
+        if first_instance is None:
+            if not current and step & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
+                changed |= THEN if updater.unassign(then_instance) else 0
+            continue
+        inside = first.task not in ("stop", "stopped")
+        first_action = _instance_action(updater, first_instance, task_of_instance(first), node, inside=inside)
+        inside = then.task in ("promote", "promoted", "demote", "demoted")
+        then_action = _instance_action(updater, then_instance, then.task, node, inside=inside)
+        if first_action is None or then_action is None:
+            continue
+        if connect(first_action, then_action, step):
+            changed |= FIRST | THEN
+        flags = action_flags(updater.plan, first_action, node)
+        changed |= apply(updater, first_action, then_action, node, flags, wanted, step, then_instance)
+    return changed
+
+
+def _instance_action(
+    updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
+) -> Action | None:
+    """The newest action of an instance for `task`; with `inside`, of the bundled resource if it is a container."""
+    if inside and isinstance(instance, Primitive) and instance.in_container is not instance:
+        return updater.plan.newest(instance.in_container, task)
+    return updater.plan.newest(instance, task, node)

@@ -1,0 +1,143 @@
+"""Updating the flags of actions according to the actions that they are ordered after.
+
+Corresponds to `pcmk__update_action_for_orderings` and `pcmk__block_colocated_starts` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from hasim.cib.score import INFINITY
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.actions.action import Action, connect, notify_key, operation_key
+from hasim.core.scheduler.actions.collective_flags import COMPLETION, flags_for_ordering
+from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
+from hasim.core.scheduler.actions.plan import ActionPlan, set_reason
+from hasim.core.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
+from hasim.core.scheduler.ordering.propagation import FIRST, THEN, propagate
+from hasim.core.scheduler.reason import Reason, ReasonKind
+
+if TYPE_CHECKING:
+    from hasim.core.node import Node
+    from hasim.core.scheduler.actions.action import OrderingEdge
+
+_COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
+
+
+@dataclass(slots=True, eq=False)
+class ActionUpdater:
+    """Updates actions along their edges until nothing changes."""
+
+    plan: ActionPlan
+
+    def update(self, then: Action) -> None:
+        """Apply all edges that lead to an action, and update all actions that this affects."""
+        last = then.flags
+        changed = 0
+        if then.required_runnable:
+            then.runnable_count = 0
+            then.flags &= ~RUNNABLE
+        for edge in reversed(then.before):
+            changed = (changed & ~FIRST) | self._apply(edge, then)
+            if changed & FIRST:
+                self.update_after(edge.action)
+                self.update(edge.action)
+        if then.required_runnable:
+            changed = THEN if then.flags != last else 0
+        if changed & THEN:
+            if last & RUNNABLE and not then.flags & RUNNABLE:
+                self.block_colocated(then)
+            self.update(then)
+            self.update_after(then)
+
+    def update_after(self, action: Action) -> None:
+        """Update everything that is ordered after an action."""
+        for edge in reversed(action.after):
+            self.update(edge.action)
+
+    def _apply(self, edge: OrderingEdge, then: Action) -> int:
+        first = edge.action
+        first_node, then_node = _place(first), _place(then)
+        if edge.flags & IF_ON_SAME_NODE and first_node is not None and then_node is not None:
+            if first_node is not then_node:
+                edge.flags = NONE
+                return 0
+        if edge.flags & THEN_CANCELS_FIRST and first.resource is not None and not then.flags & OPTIONAL:
+            first.flags |= OPTIONAL
+            if first.task == "reload-agent":
+                self.plan.reloading.discard(first.resource)
+        first_resource, then_resource = first.resource, then.resource
+        if (
+            first_resource is not None
+            and then_resource is not None
+            and first_resource is not then_resource
+            and not first_resource.contains(then_resource)
+        ):
+            first = self._remap(first)
+        if first is edge.action:
+            first_flags = flags_for_ordering(self.plan, first, then_node)
+            then_flags = flags_for_ordering(self.plan, then, first_node)
+            return propagate(self, first, then, first_flags, then_flags, edge)
+        changed = THEN if connect(first, then, edge.flags) else 0
+        edge.flags = NONE
+        return changed
+
+    def _remap(self, action: Action) -> Action:
+        """The action that marks the completion of a group's, clone's or bundle's task; for others, `action` itself."""
+        resource = action.resource
+        if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
+            return action
+        done = COMPLETION.get(action.task, action.task)
+        key = operation_key(resource.id, done)
+        if isinstance(resource, (Clone, Bundle)) and resource.notify:  # there is none for a bundle
+            key = notify_key(resource.id, "confirmed-post", done)
+        actions = self.plan.find(resource, key)
+        return actions[0] if actions else action
+
+    def block_colocated(self, action: Action) -> None:
+        """If a resource cannot start (or be promoted), prevent this for those that must be colocated with it."""
+        resource = action.resource
+        if resource is None or action.flags & RUNNABLE or action.task not in ("start", "promote"):
+            return
+        top = resource.bundle or resource.top
+        for child in top.children:
+            same = self.plan.newest(child, action.task)
+            if same is None or same.flags & RUNNABLE:
+                return
+        for colocation in top.with_this:
+            if colocation.score < INFINITY:
+                continue
+            if action.task == "promote" and colocation.primary_role is not Role.PROMOTED:
+                continue
+            task = "promote" if colocation.dependent_role is Role.PROMOTED else "start"
+            self._block_dependent(action, colocation.dependent, task)
+
+    def _block_dependent(self, action: Action, dependent: Resource, task: str) -> None:
+        assert action.resource is not None
+        for candidate in reversed(dependent.actions):
+            if candidate.task != task or not candidate.flags & RUNNABLE:
+                continue
+            candidate.flags &= ~RUNNABLE
+            set_reason(candidate, Reason(ReasonKind.COLOCATION, action.resource.id))
+            self.block_colocated(candidate)
+            self.update(candidate)
+        for child in dependent.children:
+            self._block_dependent(action, child, task)
+
+    def compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
+        """Return the instance of the clone `other` on the same node as `instance`, if there is one."""
+        return find_interleave_partner(instance, other, current=current)
+
+    def unassign(self, instance: Resource) -> bool:
+        """Unassign an instance that has no partner on its node; return whether it was assigned."""
+        return withdraw_instance(instance)
+
+
+def _place(action: Action) -> Node | None:
+    """Return the node of an action; for the start of a group, the node to which the group is assigned."""
+    if isinstance(action.resource, Group) and action.task == "start":
+        nodes = action.resource.assigned_nodes
+        return nodes[0] if len(nodes) == 1 else None
+    return action.node

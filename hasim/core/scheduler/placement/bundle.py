@@ -1,0 +1,81 @@
+"""Assigning a bundle: its containers, then their addresses and connections, then the bundled resource.
+
+Corresponds to `pcmk__bundle_assign` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from functools import cmp_to_key
+
+from hasim.cib.score import INFINITY
+from hasim.core.constraints import Colocation
+from hasim.core.node import Node
+from hasim.core.resource import Bundle, Clone, Replica
+from hasim.core.scheduler.placement.clone import InstanceAssigner
+from hasim.core.scheduler.placement.instance_order import InstanceOrder
+from hasim.core.scheduler.placement.node_assignment import assign, record_tables
+from hasim.core.scheduler.placement.node_criteria import threshold_reached
+from hasim.core.scheduler.unpack.colocation import add_colocation
+from hasim.core.scores import CauseDetail, CauseKind
+
+FUNCTION = "pcmk__bundle_assign"
+
+
+def assign_bundle(resource: Bundle, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
+    """Assign the containers like the instances of a clone, then everything else according to them."""
+    if resource.deciding:
+        return None
+    record_tables(resource, FUNCTION)  # even if it was assigned earlier, for a resource that depends on it
+    if resource.decided:
+        return None
+    resource.deciding = True
+    containers = sorted(resource.instances, key=cmp_to_key(InstanceOrder().compare))
+    InstanceAssigner(resource, containers, len(resource.replicas), resource.per_host).run()
+    for replica in resource.replicas:
+        _assign_replica(replica, prefer, stop_if_fail)
+    if resource.inner is not None:
+        _open_guests(resource, resource.inner)
+        assign(resource.inner, prefer, stop_if_fail)
+    resource.deciding, resource.decided = False, True
+    return None
+
+
+def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -> None:
+    """Assign the address, connection and bundled resource of a replica whose container has been assigned."""
+    cluster = replica.bundle.cluster
+    if replica.ip is not None:
+        assign(replica.ip, prefer, stop_if_fail)
+    host = replica.container.assigned
+    if replica.connection is not None:
+        if host is not None and host.connection is not None:  # nested connections must be on the same node
+            with_host = Colocation(
+                "#replica-remote-with-host-remote", replica.connection, host.connection, INFINITY, explicit=False
+            )
+            add_colocation(cluster, with_host)
+        assign(replica.connection, prefer, stop_if_fail)
+    child = replica.child
+    if child is None or child.parent is None:
+        return
+    for node, entry in child.scores.items():
+        if node is not replica.node:
+            entry.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
+        elif not threshold_reached(child, node):
+            entry.put(
+                INFINITY,
+                cluster.cause(
+                    CauseKind.LAUNCHER, INFINITY, detail=CauseDetail.of("container", container=replica.container.id)
+                ),
+            )
+    child.parent.deciding = True
+    assign(child, replica.node, stop_if_fail)
+    child.parent.deciding = False
+
+
+def _open_guests(bundle: Bundle, clone: Clone) -> None:
+    """Allow the bundled resource on the bundle's own guest nodes, and ban it from all others."""
+    own = {replica.node for replica in bundle.replicas}
+    for node, entry in clone.scores.items():
+        if node in own:
+            entry.put(0)
+        else:
+            entry.ban(bundle.cluster.cause(CauseKind.LAUNCHER, -INFINITY))

@@ -1,0 +1,150 @@
+"""Assigning the instances of a clone to nodes.
+
+Corresponds to `pcmk__clone_assign` and `pcmk__assign_instances` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cmp_to_key
+
+from hasim.cib.score import INFINITY
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Resource
+from hasim.core.scheduler.ban_scores import ban_everywhere
+from hasim.core.scheduler.placement.colocated_scores import add_dependent_scores
+from hasim.core.scheduler.placement.instance_order import InstanceOrder
+from hasim.core.scheduler.placement.node_assignment import assign, record_tables, unassign
+from hasim.core.scheduler.placement.promotable import add_promotion_scores, choose_promoted
+from hasim.core.scheduler.unpack.colocation import this_with, with_this
+from hasim.core.scores import CauseDetail, CauseKind, ScoreTable
+
+FUNCTION = "pcmk__clone_assign"
+
+
+def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
+    """Assign the instances of a clone, and choose those to be promoted."""
+    if resource.decided or resource.deciding:
+        return None
+    resource.deciding = True
+    if resource.promotable:
+        add_promotion_scores(resource)
+    for colocation in this_with(resource):
+        assign(colocation.primary, prefer, stop_if_fail)
+    for colocation in with_this(resource):
+        add_dependent_scores(colocation, resource)
+    record_tables(resource, FUNCTION)
+    resource.children.sort(key=cmp_to_key(InstanceOrder().compare))
+    InstanceAssigner(resource, resource.children, resource.clone_max, resource.clone_node_max).run()
+    if resource.promotable:
+        choose_promoted(resource)
+    resource.deciding, resource.decided = False, True
+    return None
+
+
+class InstanceAssigner:
+    """Assigns instances to nodes: first those that can stay where they are, then the others.
+
+    At most `maximum` instances are assigned, and at most `per_node` to the same node. The score table of `collective`
+    (the clone or bundle) says which nodes are allowed.
+    """
+
+    def __init__(self, collective: Resource, instances: list[Resource], maximum: int, per_node: int) -> None:
+        self.collective = collective
+        self.instances = instances
+        self.maximum = maximum
+        self.per_node = per_node
+        self.assigned = 0
+
+    def run(self) -> None:
+        """Assign all instances."""
+        available = 0
+        for entry in self.collective.scores.values():
+            entry.count = 0
+            available += entry.node.available
+        fair = max(1, self.maximum // available) if available else 1
+        for instance in self.instances:
+            if self.assigned >= self.maximum:
+                break
+            self._keep_in_place(instance, fair)
+        for instance in self.instances:
+            if instance.decided:
+                continue
+            if self.assigned >= self.maximum:
+                ban_everywhere(instance, CauseKind.LIMIT, detail=CauseDetail.of("clone-max", most=self.maximum))
+            elif self._try(instance, None) is not None:
+                self.assigned += 1
+
+    def _keep_in_place(self, instance: Resource, fair: int) -> None:
+        """Keep an active instance where it is, unless its node would get more than a fair share."""
+        if instance.decided or not instance.active_on or instance.failed:
+            return
+        current = instance.current_node
+        if current is None or not current.available or current.master.score < 0:
+            return
+        entry = self.collective.scores.get(current)
+        if entry is not None and entry.count < fair and self._early(instance, current):
+            entry.count += 1
+            self.assigned += 1
+
+    def _early(self, instance: Resource, current: Node) -> bool:
+        """Try to assign `instance` to its current node; return whether that succeeded.
+
+        Whenever another node is chosen, a place there is reserved for another instance, and the next attempt is made.
+        """
+        entry = instance.scores.get(current)
+        if entry is None or entry.score < 0:
+            return False
+        before = {part: part.scores.copy() for part in instance.walk()}
+        table = self.collective.scores
+        self.collective.scores = table.copy()
+        kept = False
+        for _ in range(self.maximum - self.assigned):
+            chosen = self._try(instance, current)
+            if chosen is current:
+                kept = True
+                break
+            for part, scores in before.items():
+                part.scores = scores.copy()
+            if chosen is None:
+                instance.decided = False
+                break
+            unassign(instance)
+        self.collective.scores = table
+        return kept
+
+    def _try(self, instance: Resource, prefer: Node | None) -> Node | None:
+        if instance.deciding:
+            return None
+        limits = self.collective.scores
+        for node, entry in instance.scores.items():
+            if not self._has_room(instance, node, limits):
+                limit = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
+                cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=limit)
+                behind = limits.get(node)
+                if cause is not None and behind is not None and behind.score < 0 and node.available:
+                    cause = replace(cause, because=behind.causes)
+                entry.ban(cause)
+                for part in instance.walk():
+                    if part is not instance and node in part.scores:
+                        part.scores[node].ban(cause)
+        chosen = assign(instance, prefer, prefer is None)
+        if chosen is not None:
+            limits.entry(chosen).count += 1
+        return chosen
+
+    def _has_room(self, instance: Resource, node: Node, limits: ScoreTable) -> bool:
+        entry = limits.get(node)
+        if instance.removed or entry is None or not node.available:
+            return False
+        return entry.score >= 0 and entry.count < self.per_node
+
+
+def explain_limit(per_node: int, limits: ScoreTable, node: Node) -> CauseDetail:
+    """Return the reason why no further instance can be assigned to `node`."""
+    entry = limits.get(node)
+    if not node.available:
+        return CauseDetail.of("not-available")
+    if entry is not None and entry.score >= 0:
+        return CauseDetail.of("clone-node-max", most=per_node)
+    return CauseDetail.of("clone-not-there")

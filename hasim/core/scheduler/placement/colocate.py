@@ -1,0 +1,275 @@
+"""Applying a colocation to its dependent after its primary has been assigned.
+
+Corresponds to `pcmk__colocation_affects`, `pcmk__apply_coloc_to_scores` and `pcmk__apply_coloc_to_priority` in
+Pacemaker.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+
+from hasim.cib.score import INFINITY, format_score
+from hasim.core.constraints import Colocation
+from hasim.core.node import Node
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.placement.colocated_scores import place_value
+from hasim.core.scheduler.placement.node_assignment import place
+from hasim.core.scheduler.placement.node_order import sort_by_preference
+from hasim.core.scores import CauseDetail, CauseKind, ScoreCause
+
+
+def compatible_instance(
+    resource: Resource, clone: Resource, role: Role = Role.UNKNOWN, attribute: str = "#uname"
+) -> Resource | None:
+    """The instance of `clone` that is assigned to the node of `resource`, or one with the same value of `attribute`.
+
+    If `resource` has no node yet, its nodes are tried in the order of preference. With a role, the instance must be
+    going to have that role.
+    """
+    assigned = resource.assigned_nodes
+    if len(assigned) == 1:
+        nodes = assigned
+    else:
+        nodes = [entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values())]
+    for node in nodes:
+        for instance in clone.instances:
+            if _fits(resource, instance, node, role, attribute):
+                return instance
+    return None
+
+
+def _fits(resource: Resource, instance: Resource, node: Node, role: Role, attribute: str) -> bool:
+    if (role is not Role.UNKNOWN and instance.coming_role is not role) or instance.is_blocked:
+        return False
+    places = instance.assigned_nodes
+    if len(places) != 1:
+        return False
+    return places[0] is node or place_value(places[0], attribute, instance) == place_value(node, attribute, resource)
+
+
+class ColocationEffect(Enum):
+    """What a colocation affects at the moment: nothing, the dependent's node, or its role."""
+
+    NOTHING = "nothing"
+    LOCATION = "location"
+    ROLE = "role"
+
+
+def get_colocation_effect(
+    dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False
+) -> ColocationEffect:
+    """What `colocation` affects; with `preview`, whether or not the resources have been assigned."""
+    if not preview and not primary.decided:
+        return ColocationEffect.NOTHING
+    dependent_with_role, primary_with_role = _with_role(dependent), _with_role(primary)
+    by_role = colocation.dependent_role >= Role.UNPROMOTED and dependent_with_role.parent is not None
+    if by_role and dependent_with_role.top.promotable and dependent_with_role.decided:
+        return ColocationEffect.ROLE
+    if not preview and dependent.decided:
+        return ColocationEffect.NOTHING
+    if colocation.dependent_role not in (Role.UNKNOWN, dependent_with_role.next_role):
+        return ColocationEffect.NOTHING
+    if colocation.primary_role not in (Role.UNKNOWN, primary_with_role.next_role):
+        return ColocationEffect.NOTHING
+    return ColocationEffect.LOCATION
+
+
+def _with_role(resource: Resource) -> Resource:
+    """Return the resource whose role counts for a colocation: for a container, the bundled resource inside."""
+    return resource.in_container if isinstance(resource, Primitive) else resource
+
+
+def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
+    """Apply `colocation` to the scores of `dependent`; return what it adds to the dependent's promotion score."""
+    if isinstance(dependent, Group):
+        return _of_group(dependent, primary, colocation)
+    match primary:
+        case Group():
+            return _with_group(dependent, primary, colocation)
+        case Clone():
+            return _with_clone(dependent, primary, colocation)
+        case Bundle():
+            return _with_bundle(dependent, primary, colocation)
+    what = get_colocation_effect(dependent, primary, colocation)
+    if what is ColocationEffect.LOCATION:
+        _place_by(dependent, primary, colocation)
+    return _priority(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
+
+
+def _cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
+    detail = CauseDetail.of("apart") if colocation.score < 0 and dependent.cluster.explain else None
+    return dependent.cluster.cause(CauseKind.COLOCATION, score, colocation.id, primary.id, detail=detail)
+
+
+def _of_group(group: Group, primary: Resource, colocation: Colocation) -> int:
+    if not group.children:
+        return 0
+    if group.colocated:
+        return apply_colocation(group.children[0], primary, colocation)
+    if colocation.score < INFINITY:
+        for member in group.children:
+            apply_colocation(member, primary, colocation)
+    return 0
+
+
+def _with_group(dependent: Resource, group: Group, colocation: Colocation) -> int:
+    if not group.decided or not group.children:
+        return 0
+    if group.colocated:
+        member = group.children[-1 if colocation.score >= INFINITY else 0]
+        return apply_colocation(dependent, member, colocation)
+    if colocation.score < INFINITY:
+        for member in group.children:
+            apply_colocation(dependent, member, colocation)
+    return 0
+
+
+# a primitive as the primary
+
+
+def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
+    """Add the colocation's score where `primary` is assigned; a score of INFINITY bans all other nodes instead."""
+    score, attribute = colocation.score, colocation.node_attribute
+    table = dependent.scores.copy()
+    node = primary.assigned
+    if node is None:
+        if score < 0:
+            return
+        cause = _cause(dependent, primary, colocation, -score)
+        for entry in table.values():
+            entry.add(-score, cause)
+    else:
+        place_of_primary = place_value(node, attribute, primary)
+        for other, entry in table.items():
+            if place_value(other, attribute, dependent) == place_of_primary:
+                if score < INFINITY:
+                    entry.add(score, _cause(dependent, primary, colocation, score))
+            elif score >= INFINITY:
+                entry.ban(_cause(dependent, primary, colocation, -INFINITY))
+    if colocation.mandatory or table.has_room():
+        dependent.scores = table
+    else:
+        record_ignored(dependent, primary, colocation)
+
+
+def record_ignored(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
+    """Record that a colocation is ignored, because with it the dependent could not run anywhere."""
+    if dependent.cluster.explain:
+        detail = CauseDetail.of("set-aside", score=format_score(colocation.score))
+        cause = dependent.cluster.cause(CauseKind.COLOCATION, 0, colocation.id, primary.id, detail=detail)
+        for entry in dependent.scores.values():
+            entry.add(0, cause)
+
+
+def _priority(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
+    """What a colocation for the dependent's promoted or unpromoted role adds to its promotion score."""
+    own, other = dependent.assigned, primary.assigned
+    if own is None:
+        return 0
+    if other is not None and colocation.primary_role not in (Role.UNKNOWN, _with_role(primary).next_role):
+        return 0
+    score, attribute = colocation.score, colocation.node_attribute
+    there = place_value(other, attribute, primary) if other is not None else None
+    if place_value(own, attribute, dependent) != there:
+        return -score if score >= INFINITY and colocation.dependent_role is Role.PROMOTED else 0
+    return -score if colocation.dependent_role is Role.UNPROMOTED else score
+
+
+# a bundle as the primary
+
+
+def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) -> int:
+    if not bundle.decided:
+        return 0
+    if isinstance(colocation.dependent, (Clone, Bundle)):
+        container = compatible_instance(dependent, bundle)
+        if container is not None:
+            return apply_colocation(dependent, container, colocation)
+        if colocation.score >= INFINITY:
+            place(dependent, None)
+        return 0
+    if colocation.score < INFINITY:
+        return sum(apply_colocation(dependent, replica.container, colocation) for replica in bundle.replicas)
+    hosts = {replica.container.assigned for replica in bundle.replicas if _serves(replica, colocation.primary_role)}
+    for node, entry in dependent.scores.items():
+        if node not in hosts:
+            entry.ban(_cause(dependent, bundle, colocation, -INFINITY))
+    return 0
+
+
+def _serves(replica: Replica, role: Role) -> bool:
+    """Return whether a resource that must be colocated with a bundle in this role can be with this replica."""
+    if replica.container.is_blocked:
+        return False
+    return role < Role.PROMOTED or (replica.child is not None and replica.child.next_role >= Role.PROMOTED)
+
+
+# a clone as the primary
+
+
+def _with_clone(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
+    if not clone.decided:
+        return 0
+    if clone.promotable and colocation.primary_role is not Role.UNKNOWN:
+        if not dependent.decided:
+            _place_by_role(dependent, clone, colocation)
+            return 0
+        if colocation.dependent_role is Role.PROMOTED:
+            return _promote_with(dependent, clone, colocation)
+    if _interleaves(colocation.dependent, clone):
+        instance = compatible_instance(dependent, clone)
+        if instance is not None:
+            return apply_colocation(dependent, instance, colocation)
+        if colocation.score >= INFINITY:
+            place(dependent, None)
+        return 0
+    if colocation.score >= INFINITY:
+        _ban_without_instance(dependent, clone, colocation)
+        return 0
+    return sum(apply_colocation(dependent, instance, colocation) for instance in clone.children)
+
+
+def _interleaves(dependent: Resource, clone: Clone) -> bool:
+    return isinstance(dependent, Clone) and dependent.interleave and dependent.clone_node_max == clone.clone_node_max
+
+
+def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
+    places = {single_node(instance) for instance in clone.children if not instance.is_blocked}
+    for node, entry in dependent.scores.items():
+        if node not in places:
+            entry.ban(_cause(dependent, clone, colocation, -INFINITY))
+
+
+def single_node(instance: Resource) -> Node | None:
+    """Return the one node that `instance` was assigned to; None if there are none or several."""
+    places = instance.assigned_nodes
+    return places[0] if len(places) == 1 else None
+
+
+def _place_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
+    """Add the colocation's score on the nodes of the instances that will have the role asked of the primary."""
+    score, attribute = colocation.score, colocation.node_attribute
+    scores_there: dict[Node, int] = {}
+    for instance in clone.children:
+        node = single_node(instance)
+        if node is None or instance.coming_role is not colocation.primary_role:
+            continue
+        first = next(instance.leaves())
+        scores_there[node] = first.assigned_score
+        if score < INFINITY:
+            for other, entry in dependent.scores.items():
+                if place_value(other, attribute, dependent) == place_value(node, attribute, instance):
+                    entry.add(score, _cause(dependent, instance, colocation, score))
+    both_promoted = colocation.dependent_role is Role.PROMOTED and colocation.primary_role is Role.PROMOTED
+    if score >= INFINITY and not both_promoted:
+        for node, entry in dependent.scores.items():
+            delta = scores_there.get(node, -INFINITY)
+            entry.add(delta, _cause(dependent, clone, colocation, delta))
+
+
+def _promote_with(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
+    instance = compatible_instance(dependent, clone, colocation.primary_role, colocation.node_attribute)
+    if instance is not None:
+        return colocation.score
+    return -INFINITY if colocation.score >= INFINITY else 0

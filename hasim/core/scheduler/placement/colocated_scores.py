@@ -1,0 +1,221 @@
+"""Adding the scores of resources to those of the resources with which they are colocated.
+
+A primary should be placed where its dependents can run as well. So before it is assigned, the scores of its
+dependents, and of their dependents, are added to its own, weighted by the scores of the colocations between them.
+
+Corresponds to `pcmk__add_colocated_node_scores` and `pcmk__group_add_colocated_node_scores` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+from itertools import count
+
+from hasim.cib import score as arithmetic
+from hasim.cib.errors import CibError
+from hasim.cib.score import INFINITY
+from hasim.core.constraints import Colocation
+from hasim.core.node import Node, NodeKind
+from hasim.core.resource import Clone, Group, Resource
+from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
+from hasim.core.scheduler.unpack.location import apply_to_table
+from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
+
+_HELD = -100 * INFINITY
+"""Marks an entry of a clone that a dependent would push below 0; it becomes 1."""
+
+_WAYS = 20_000
+"""The most chains of colocations that may lead to one resource: their number can grow like a factorial."""
+
+
+@dataclass(frozen=True, slots=True)
+class ScoreMergeOptions:
+    """How `add_colocated_scores` adds the scores of other resources to those of `target`."""
+
+    target: Resource
+    active: bool = False
+    """Ignore a resource whose scores would leave no usable node."""
+    nonnegative: bool = False
+    """Do not let positive scores become negative."""
+    follow_primaries: bool = False
+    """Add the scores of primaries to those of their dependents, rather than the other way round."""
+    ways: Iterator[int] = field(default_factory=count, compare=False)
+    """Counts the chains of colocations that were followed."""
+
+
+def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
+    """Add the scores of the dependent of `colocation` to those of `primary`, if the dependent has influence."""
+    if has_influence(colocation):
+        how = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
+        factor = colocation.score / INFINITY
+        primary.scores = add_colocated_scores(colocation.dependent, primary.scores, colocation, factor, how)
+
+
+def add_colocated_scores(
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+) -> ScoreTable:
+    """`table` plus the scores of `source` and of its dependents, weighted by `factor`.
+
+    Without a table, that of `source` is the first summand. The given table is never changed; it is returned as it is if
+    no usable node would be left. Raises CibError if too many chains of colocations lead to the target.
+    """
+    if source.spreading:
+        return source.scores if table is None else table
+    if next(how.ways) > _WAYS:
+        raise CibError(f"colocations lead to {how.target.id} in more than {_WAYS} ways")
+    if isinstance(source, Group):
+        return _merge_group_scores(source, table, colocation, factor, how)
+    source.spreading = True
+    result = _merge_scores(source, table, colocation, factor, how)
+    source.spreading = False
+    return result
+
+
+def _merge_group_scores(
+    group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+) -> ScoreTable:
+    if not group.children:
+        return group.scores if table is None else table
+    group.spreading = True
+    member = group.children[-1 if table is None else 0]
+    result = add_colocated_scores(member, table, colocation, factor, how)
+    group.spreading = False
+    return result
+
+
+def _merge_scores(
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
+) -> ScoreTable:
+    if table is None or colocation is None:
+        result = source.scores.copy()
+    else:
+        result = table.copy()
+        _add_matching(result, source, colocation, factor, how)
+    if result.has_room():
+        further = how if how.active else replace(how, active=True)
+        for related in this_with(source) if how.follow_primaries else with_this(source):
+            other = related.primary if how.follow_primaries else related.dependent
+            if how.follow_primaries or has_influence(related):
+                onward = factor * related.score / INFINITY
+                result = add_colocated_scores(other, result, related, onward, further)
+    elif how.active and table is not None:
+        return table
+    if how.nonnegative:
+        for entry in result.values():
+            if entry.score == _HELD:
+                entry.put(1, source.cluster.cause(CauseKind.FLOOR, 1))
+    return result
+
+
+def _add_matching(
+    table: ScoreTable, source: Resource, colocation: Colocation, factor: float, how: ScoreMergeOptions
+) -> None:
+    """Add to each entry the best score of `source` on a node with the same value of the colocation's node attribute."""
+    scores = _scores_of(source, colocation)
+    attribute = colocation.node_attribute
+    cluster = source.cluster
+    for node, entry in table.items():
+        if attribute == "#uname" and not cluster.has_remote_nodes:
+            wish = scores.get(node) if node.available else None
+        else:
+            wish = best_entry(source, scores, place_value(node, attribute, how.target), attribute)
+        best = -INFINITY if wish is None else wish.score
+        if factor < 0 and best < 0 and _cannot_help(colocation, best):
+            continue
+        if entry.score == _HELD:
+            continue
+        delta = _weighted(factor, best)
+        score = arithmetic.add(delta, entry.score)
+        if not (how.nonnegative and score < 0 and entry.score >= 0):
+            cause = _build_cause(wish, delta, colocation, source, how.target) if cluster.explain and delta else None
+            entry.add(delta, cause)
+        elif entry.score > 0:
+            entry.score = _HELD
+
+
+def _build_cause(
+    wish: ScoreEntry | None, delta: int, colocation: Colocation, source: Resource, target: Resource
+) -> ScoreCause:
+    because = wish.causes if wish is not None else ()
+    primary = colocation.primary
+    direct = primary.contains(target) or target.contains(primary)
+    detail = None if direct else CauseDetail.of("through", resource=primary.id)
+    if wish is None:
+        detail = CauseDetail.of("not-available")
+    return ScoreCause(CauseKind.DEPENDENT, delta, colocation.id, source.id, detail=detail, because=because)
+
+
+def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
+    """The score table of `source`; for a later member of a group, with the group's location constraints applied."""
+    group = source.parent
+    if not colocation.explicit or source is not colocation.dependent or not isinstance(group, Group):
+        return source.scores
+    if not group.locations or source is group.children[0]:
+        return source.scores
+    table = source.scores.copy()
+    for location in group.locations:
+        apply_to_table(source, location, table=table)
+    return table
+
+
+def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
+    """Return the best entry of `source` on an available node whose `attribute` has this value; None if none has."""
+    usable = (
+        entry for node, entry in scores.items() if node.available and place_value(node, attribute, source) == value
+    )
+    return max(usable, key=lambda candidate: candidate.score, default=None)
+
+
+def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
+    """The value in lower case by which colocations of `resource` compare `node` with others; None if it has none."""
+    if node.kind is NodeKind.GUEST and _counts_by_host(node, resource):
+        value = host_attribute(node, attribute, assigned=True)
+    else:
+        value = node.attributes.get(attribute)
+    return None if value is None else value.lower()
+
+
+def _counts_by_host(node: Node, resource: Resource) -> bool:
+    """Return whether the attributes of a guest node's host count for a resource, rather than those of the guest node.
+
+    For a bundled resource they always do, because no other resource can be inside the container.
+    """
+    connection = node.connection
+    bundle = resource.bundle
+    if bundle is not None and resource.top is bundle.inner and connection is not None and connection.may_nest:
+        return True
+    return resource.meta.get("container-attribute-target", "").lower() == "host"
+
+
+def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
+    """Return an attribute of the host of a guest node's launcher: its assigned node (`assigned`) or its current one."""
+    launcher = guest.launcher
+    if launcher is None:
+        return None
+    current = launcher.active_on[0] if launcher.active_on else None
+    host = launcher.assigned if assigned else current
+    return host.attributes.get(attribute) if host is not None else None
+
+
+def _cannot_help(colocation: Colocation, best: int) -> bool:
+    """Return whether a primary ignores that an anti-colocated dependent avoids a node, with the score `best`.
+
+    It matters only if the dependent can run on just one node, has influence, and outweighs the primary's stickiness.
+    """
+    dependent = colocation.dependent
+    return (
+        colocation.primary.stickiness >= -best
+        or not has_influence(colocation)
+        or sum(entry.score >= 0 for entry in dependent.scores.values()) != 1
+    )
+
+
+def _weighted(factor: float, score: int) -> int:
+    """`factor` times `score`, rounded half away from 0, but not to 0 unless one of them is."""
+    exact = factor * score
+    rounded = math.floor(abs(exact) + 0.5) * (1 if exact > 0 else -1)
+    if rounded == 0 and score != 0 and factor != 0:
+        return 1 if factor > 0 else -1
+    return rounded

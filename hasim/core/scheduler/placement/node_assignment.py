@@ -1,0 +1,91 @@
+"""Assigning a resource to a node, and taking the assignment back.
+
+Corresponds to `pcmk__assign_resource` and `pcmk__unassign_resource` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scores import ScoreEntry, ScoreRecord
+
+ASSIGNERS: dict[type[Resource], Callable[..., Node | None]] = {}
+"""The function that assigns each kind of resource; `assignment` fills it in, as these functions call `assign`."""
+
+
+def assign(resource: Resource, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
+    """Assign `resource` to a node, after the resources on which that depends; return the (first) node.
+
+    `prefer` is chosen if no other node is better. With `stop_if_fail`, a resource that can run nowhere is to be
+    stopped; otherwise it is left without a node for now.
+    """
+    return ASSIGNERS[type(resource)](resource, prefer, stop_if_fail)
+
+
+def place(resource: Resource, entry: ScoreEntry | None, *, force: bool = False, stop: bool = True) -> None:
+    """Assign `resource` (and all its parts) to the node of `entry`, or to none.
+
+    Unless `force`, a node that has a negative score or is not available counts as none; a guest node need not be
+    available yet. With `stop`, a resource without a node is to be stopped.
+    """
+    if resource.children:
+        for child in resource.children:
+            place(child, entry, force=force, stop=stop)
+        return
+    if entry is not None and not force and (entry.score < 0 or not (entry.node.available or entry.node.is_guest)):
+        entry = None
+    if resource.assigned is not None:
+        _release(resource)
+    resource.decided = True
+    if entry is None:
+        if stop:
+            resource.next_role = Role.STOPPED
+        return
+    resource.assigned, resource.assigned_score = entry.node, entry.score
+    entry.count += 1
+    entry.node.assigned_count += 1
+    _use_capacity(resource, entry.node, 1)
+
+
+def unassign(resource: Resource) -> None:
+    """Take back the assignment of `resource` and its parts, so that they can be assigned again."""
+    for child in resource.children:
+        unassign(child)
+    resource.decided = False
+    if resource.assigned is not None:
+        _release(resource)
+
+
+def _release(resource: Resource) -> None:
+    node = resource.assigned
+    assert node is not None  # checked by the caller
+    node.assigned_count -= 1
+    _use_capacity(resource, node, -1)
+    resource.assigned = None
+
+
+def _use_capacity(resource: Resource, node: Node, sign: int) -> None:
+    if isinstance(resource, Primitive):
+        for name, amount in resource.utilization.items():
+            if name in node.capacity:
+                node.capacity[name] -= sign * amount
+
+
+def record_table(resource: Resource, function: str) -> None:
+    """Add the score table of a resource to the lines of ``crm_simulate -s``, unless the resource is removed."""
+    if resource.removed:
+        return
+    records = resource.cluster.records
+    for entry in resource.scores.in_order():
+        records.append(ScoreRecord(function, resource.id, entry.node.name, entry.score, entry.causes))
+
+
+def record_tables(resource: Resource, function: str) -> None:
+    """Add the score tables of a resource and its parts to the lines of ``crm_simulate -s``."""
+    if not resource.removed:
+        record_table(resource, function)
+        for child in resource.children:
+            record_tables(child, function)

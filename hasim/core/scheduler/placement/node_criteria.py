@@ -1,0 +1,78 @@
+"""Scores that follow from the resource and node alone: stickiness, migration thresholds, exclusive discovery.
+
+Corresponds to `apply_stickiness`, `check_failure_threshold`, `pcmk__threshold_reached` and `apply_exclusive_discovery`
+in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.cib.score import INFINITY, format_score
+from hasim.core.failcount import PREFIX, fail_count
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+from hasim.core.scheduler.ban_scores import ban
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseDetail, CauseKind, ResourceDiscovery
+
+
+def add_stickiness(cluster: WorkingSet) -> None:
+    """Add the stickiness of each resource active on one node to its score there; a negative one has no effect."""
+    for leaf in cluster.leaves():
+        if leaf.managed and leaf.stickiness >= 1 and len(leaf.active_on) == 1:
+            node = leaf.active_on[0]
+            if cluster.options.symmetric or node in leaf.scores:
+                cause = cluster.cause(CauseKind.STICKINESS, leaf.stickiness)
+                leaf.scores.add(node, leaf.stickiness, cause)
+
+
+def check_thresholds(cluster: WorkingSet) -> None:
+    """Ban resources from nodes where they reached migration-threshold, or that exclusive discovery does not include."""
+    exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
+    for node in cluster.nodes:
+        failures = any(name.startswith(PREFIX) for name in node.attributes)
+        if not failures and not exclusive:
+            continue
+        for resource in cluster.resources:
+            if failures:
+                for leaf in resource.leaves():
+                    _check_threshold(leaf, node)
+            if exclusive:
+                _check_discovery(resource, node)
+
+
+def _check_threshold(leaf: Primitive, node: Node) -> None:
+    threshold = leaf.migration_threshold
+    if threshold == 0 or leaf.failure_ignored or (leaf, node) in leaf.cluster.clearing:
+        return
+    if threshold_reached(leaf, node):
+        victim = leaf if leaf.unique else leaf.top
+        detail = _too_many(leaf, node) if leaf.cluster.explain else None
+        ban(victim, node, CauseKind.THRESHOLD, through="" if victim is leaf else leaf.name, detail=detail)
+
+
+def _too_many(leaf: Primitive, node: Node) -> CauseDetail:
+    count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
+    return CauseDetail.of("threshold", count=count, threshold=threshold)
+
+
+def threshold_reached(leaf: Primitive, node: Node) -> bool:
+    """Return whether `leaf` failed on `node` as often as migration-threshold allows."""
+    count = failures(leaf, node)
+    return count > 0 and 0 < leaf.migration_threshold <= count
+
+
+def failures(leaf: Primitive, node: Node) -> int:
+    """Return the fail count of `leaf` on `node`, plus those of the resources that it launches."""
+    if not leaf.launched or leaf.bundle is not None:
+        return fail_count(leaf, node).count
+    launched = (child for child in leaf.launched if isinstance(child, Primitive))
+    return fail_count(leaf, node).count + sum(fail_count(child, node).count for child in launched)
+
+
+def _check_discovery(resource: Resource, node: Node) -> None:
+    if resource.exclusive_discovery or resource.top.exclusive_discovery:
+        for child in resource.children:
+            _check_discovery(child, node)
+        entry = resource.scores.get(node)
+        if entry is not None and entry.discovery is not ResourceDiscovery.EXCLUSIVE:
+            entry.ban(resource.cluster.cause(CauseKind.DISCOVERY, -INFINITY))

@@ -1,0 +1,143 @@
+"""Assigning a primitive to a node.
+
+Corresponds to `pcmk__primitive_assign` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.cib.score import INFINITY
+from hasim.core.constraints import Colocation
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.ban_scores import ban_everywhere
+from hasim.core.scheduler.diagnostics import TieDiagnostic
+from hasim.core.scheduler.placement.colocate import apply_colocation, record_ignored
+from hasim.core.scheduler.placement.colocated_scores import add_dependent_scores
+from hasim.core.scheduler.placement.node_assignment import assign, place, record_table
+from hasim.core.scheduler.placement.node_order import find_tied_nodes, sort_by_preference
+from hasim.core.scheduler.placement.utilization import reserve_capacity
+from hasim.core.scheduler.unpack.colocation import this_with, with_this
+from hasim.core.scores import CauseDetail, CauseKind, ScoreEntry
+
+FUNCTION = "pcmk__primitive_assign"
+
+
+def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
+    """Assign a primitive: apply its colocations, for which primaries are assigned first, and choose the best node."""
+    if resource.parent is not None and not resource.parent.deciding:
+        assign(resource.parent, prefer, stop_if_fail)
+    if resource.decided:
+        return resource.assigned
+    if resource.deciding:
+        return None
+    resource.deciding = True
+    _apply_colocations(resource)
+    cluster = resource.cluster
+    if resource.next_role is Role.STOPPED:
+        _ban_what_is_to_stop(resource)
+    elif resource.next_role > resource.role and cluster.frozen_without_quorum:
+        resource.next_role = resource.role
+    record_table(resource, FUNCTION)
+    if cluster.options.fencing_enabled and not cluster.has_fence_device:
+        resource.managed = False
+    if not resource.managed:
+        _assign_unmanaged(resource, stop_if_fail)
+    elif cluster.options.stop_all_resources:
+        place(resource, None, force=True, stop=stop_if_fail)
+    else:
+        place(resource, _choose(resource, prefer), stop=stop_if_fail)
+    resource.deciding = False
+    if resource.is_remote_connection:
+        _switch_node(resource)
+    return resource.assigned
+
+
+def _ban_what_is_to_stop(resource: Primitive) -> None:
+    """Ban a resource that is to be stopped from all nodes; the cause is its target-role or a failure."""
+    if resource.target_role is Role.STOPPED or not resource.stopped_by:
+        ban_everywhere(resource, CauseKind.TARGET_ROLE)
+    else:
+        response = CauseDetail.of("on-fail", response="stop")
+        ban_everywhere(resource, CauseKind.FAILURE, id=resource.stopped_by, detail=response)
+
+
+def _switch_node(connection: Primitive) -> None:
+    """Update a remote node by the assignment of its connection: online or shutting down for all later assignments."""
+    node = connection.cluster.node(connection.id)
+    if node is None:
+        return
+    if connection.assigned is not None and connection.next_role is not Role.STOPPED:
+        node.online = True
+        if node.unseen:
+            node.unclean = False
+    else:
+        node.shutting_down = True
+
+
+def _apply_colocations(resource: Primitive) -> None:
+    """Apply the colocations of a resource, the mandatory ones first."""
+    dependencies, dependents = this_with(resource), with_this(resource)
+    if not dependencies and not dependents:
+        return
+    for mandatory in (True, False):
+        for colocation in dependencies:
+            if colocation.mandatory is mandatory:
+                _apply_this_with(resource, colocation)
+        for colocation in dependents:
+            if colocation.mandatory is mandatory:
+                add_dependent_scores(colocation, resource)
+
+
+def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
+    """Assign the primary and apply the colocation; a dispensable one is undone if it leaves the resource no node."""
+    dispensable = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
+    before = resource.scores.copy() if dispensable else None
+    if not colocation.primary.decided:
+        assign(colocation.primary, None, True)
+    apply_colocation(resource, colocation.primary, colocation)
+    if before is not None and not resource.scores.has_room():
+        resource.scores = before
+        record_ignored(resource, colocation.primary, colocation)
+
+
+def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
+    """Keep an unmanaged resource in its role and on its current node."""
+    resource.next_role = resource.role
+    node = resource.current_node
+    place(resource, node.master.copy() if node is not None else None, force=True, stop=stop_if_fail)
+
+
+def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
+    """Return the best entry of the table, if there is any."""
+    freest = reserve_capacity(resource)
+    prefer = prefer or freest
+    current = resource.current_node
+    nodes = sort_by_preference(resource.cluster, resource.scores.values(), current)
+    if not nodes:
+        return None
+    best = nodes[0]
+    preferred = resource.scores.get(prefer) if prefer is not None else None
+    if preferred is not None and preferred.node.available and preferred.score >= max(best.score, 0):
+        return preferred
+    parent = resource.parent
+    if not (isinstance(parent, Clone) and parent.unique) and best.score > 0 and best.node.available:
+        best = _keep_current(best, nodes, current)
+        if best.score >= INFINITY and current is not None and current.available:
+            count = sum(entry.score == best.score and entry.node.available for entry in nodes)
+            if count > 1:
+                resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))
+    if resource.cluster.explain and best.node is not current:
+        resource.equals = find_tied_nodes(resource.cluster, best, nodes, current)
+    return best
+
+
+def _keep_current(best: ScoreEntry, nodes: list[ScoreEntry], current: Node | None) -> ScoreEntry:
+    """Return the entry of the current node if its score equals that of the best one, else the best one."""
+    if current is not None and current.available and current.master.score >= 0:
+        for entry in nodes:
+            if entry.score != best.score:
+                break
+            if entry.node is current:
+                return entry
+    return best

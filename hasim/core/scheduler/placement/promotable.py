@@ -1,0 +1,249 @@
+"""Choosing which instances of a promotable clone are promoted.
+
+Corresponds to `pcmk__set_instance_roles`, `pcmk__add_promotion_scores` and `pcmk__require_promotion_tickets` in
+Pacemaker.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cmp_to_key
+
+from hasim.cib import score as arithmetic
+from hasim.cib.score import INFINITY, parse_score
+from hasim.core.constraints import Ticket
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.ban_scores import ban_everywhere
+from hasim.core.scheduler.placement.colocate import apply_colocation, single_node
+from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores, host_attribute
+from hasim.core.scheduler.placement.instance_order import InstanceOrder
+from hasim.core.scheduler.unpack.colocation import has_influence, this_with, with_this
+from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreRecord
+
+_INSTANCE = re.compile(r":[0-9]+$")
+
+
+def add_promotion_scores(clone: Clone) -> None:
+    """Add the positive promotion scores of each instance to its scores on the nodes."""
+    for instance in clone.children:
+        for node, entry in instance.scores.items():
+            score, _ = promotion_score(instance, node) if node.available else (0, True)
+            if score > 0:
+                entry.add(score, clone.cluster.cause(CauseKind.PROMOTION, score))
+                instance.priority = max(instance.priority, score)
+
+
+def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
+    """The promotion score of an instance (or member of one) on `node`, and whether it is 0 because none is set."""
+    if not isinstance(resource, Primitive):
+        parts = [promotion_score(child, node) for child in resource.children]
+        return sum(score for score, _ in parts), all(default for _, default in parts)
+    if not _applies(resource, node):
+        return 0, True
+    name = resource.attribute_name
+    value = _attribute(resource, node, f"master-{name}")
+    if value is None and not resource.unique:
+        value = _attribute(resource, node, f"master-{_INSTANCE.sub('', name)}")
+    return (0, True) if value is None else (parse_score(value), False)
+
+
+def _attribute(resource: Primitive, node: Node, name: str) -> str | None:
+    """Return an attribute of a node; of a guest node's host if the resource has ``container-attribute-target=host``."""
+    if node.is_guest and resource.meta.get("container-attribute-target", "").lower() == "host":
+        return host_attribute(node, name, assigned=resource.decided)
+    return node.attributes.get(name)
+
+
+def _applies(resource: Primitive, node: Node) -> bool:
+    """Return whether the promotion score on `node` applies to this instance rather than to another one of its clone."""
+    entry = resource.scores.get(node)
+    if entry is None or entry.score < 0:
+        return False
+    if not resource.unique:
+        same = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
+        active = next((leaf for leaf in same if node in leaf.active_on), None)
+        if active is resource:
+            return True
+        if active is None and any(node in leaf.known_on for leaf in same):
+            return True
+    if not resource.active_on and not resource.known_on:
+        return True
+    return node in resource.known_on or node in resource.active_on
+
+
+def choose_promoted(clone: Clone) -> None:
+    """Promote the best instances, as many as there may be; the others become (or stay) unpromoted."""
+    promotion = _PromotionChooser(clone)
+    promotion.rate()
+    promotion.sort()
+    promotion.choose()
+    for instance in clone.children:
+        instance.priority = clone.priority
+
+
+class _PromotionChooser:
+    """Chooses which instances of one clone are promoted; `scores` holds the promotion score of each."""
+
+    def __init__(self, clone: Clone) -> None:
+        self.clone = clone
+        self.cluster = clone.cluster
+        self.scores: dict[Resource, ScoreEntry] = {}
+
+    def rate(self) -> None:
+        """Calculate the promotion score of each instance on its assigned node."""
+        for entry in self.clone.scores.values():
+            entry.count = 0
+        for instance in self.clone.children:
+            for part in instance.walk():
+                if part.role is Role.STARTED:
+                    part.role = Role.UNPROMOTED
+            node = single_node(instance)
+            if node is not None:
+                self._rate_on(instance, node)
+
+    def _rate_on(self, instance: Resource, node: Node) -> None:
+        rating = ScoreEntry(node)
+        coming = instance.coming_role
+        if coming in (Role.UNKNOWN, Role.STARTED):
+            score, default = promotion_score(instance, node)
+            score = -1 if default else score
+            rating.put(
+                score,
+                self.cluster.cause(CauseKind.PROMOTION, score, detail=CauseDetail.of("none-set") if default else None),
+            )
+        elif coming in (Role.UNPROMOTED, Role.STOPPED):
+            rating.put(-INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, -INFINITY))
+        else:
+            rating.put(instance.priority, self.cluster.cause(CauseKind.PROMOTION, instance.priority))
+        self._add_locations(instance, rating)
+        instance.priority = rating.score
+        for colocation in this_with(instance):
+            delta = apply_colocation(instance, colocation.primary, colocation)
+            rating.add(delta, self._cause(colocation.id, colocation.primary, delta) if delta else None)
+        instance.priority = rating.score
+        if coming is Role.PROMOTED:
+            rating.put(INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, INFINITY))
+        self.scores[instance] = rating
+
+    def _cause(self, id: str, primary: Resource, delta: int) -> ScoreCause | None:
+        return self.cluster.cause(CauseKind.COLOCATION, delta, id, primary.id)
+
+    def _add_locations(self, instance: Resource, rating: ScoreEntry) -> None:
+        for location in (*instance.locations, *self.clone.locations):
+            if location.role is Role.PROMOTED:
+                for node_score in location.entries:
+                    if node_score.node is rating.node:
+                        cause = self.cluster.cause(
+                            CauseKind.LOCATION, node_score.score, location.id, rule=node_score.rule
+                        )
+                        rating.add(node_score.score, cause)
+
+    def sort(self) -> None:
+        """Complete the promotion scores by the clone's own score table, and sort the instances by them."""
+        clone = self.clone
+        clone.spreading = clone.promotion_begun = True
+        for rating in self.scores.values():
+            entry = clone.scores.get(rating.node)
+            if rating.score >= 0 and entry is not None:
+                entry.score = arithmetic.add(entry.score, rating.score)
+                entry.causes += rating.causes
+        for colocation in with_this(clone):
+            if colocation.primary_role is Role.PROMOTED and has_influence(colocation):
+                how = ScoreMergeOptions(clone, active=True, nonnegative=True)
+                clone.scores = add_colocated_scores(
+                    colocation.dependent, clone.scores, colocation, colocation.score / INFINITY, how
+                )
+        self._check_tickets()
+        for instance in clone.children:
+            self._set_final(instance)
+        order = InstanceOrder()
+        clone.children.sort(key=cmp_to_key(lambda left, right: self._compare(order, left, right)))
+        clone.spreading = False
+
+    def _check_tickets(self) -> None:
+        for constraint in self.clone.tickets:
+            ticket = self.cluster.tickets.get(constraint.ticket, Ticket(constraint.ticket))
+            if constraint.role is Role.PROMOTED and (ticket.standby or not ticket.granted):
+                ban_everywhere(
+                    self.clone,
+                    CauseKind.TICKET,
+                    id=constraint.id,
+                    detail=CauseDetail.of("ticket", ticket=constraint.ticket),
+                )
+
+    def _set_final(self, instance: Resource) -> None:
+        node = single_node(instance)
+        rating = self.scores.get(instance)
+        if not instance.managed and instance.coming_role is Role.PROMOTED and node is not None:
+            final = ScoreEntry(node)
+            final.put(INFINITY, self.cluster.cause(CauseKind.UNMANAGED, INFINITY))
+            self.scores[instance] = final
+        elif node is None:
+            self.scores.pop(instance, None)
+        elif rating is not None and rating.score >= 0:
+            entry = self.clone.scores.get(node)
+            if entry is not None:
+                rating.score, rating.causes = entry.score, entry.causes
+
+    def _score(self, instance: Resource) -> int:
+        rating = self.scores.get(instance)
+        return -INFINITY if rating is None else rating.score
+
+    def _compare(self, order: InstanceOrder, left: Resource, right: Resource) -> int:
+        by_score = self._score(right) - self._score(left)
+        return by_score or right.current_role - left.current_role or order.compare(left, right)
+
+    def choose(self) -> None:
+        """Promote instances in this order, at most promoted-max."""
+        promoted = 0
+        for instance in self.clone.children:
+            self._record(instance)
+            wanted = self._score(instance) >= 0 and (promoted < self.clone.promoted_max or not self.clone.managed)
+            entry = self._place_to_promote(instance) if wanted else None
+            if entry is None or (self.cluster.frozen_without_quorum and instance.current_role is not Role.PROMOTED):
+                _leave_unpromoted(instance)
+                continue
+            entry.count += 1
+            promoted += 1
+            for part in instance.walk():
+                if part.next_role is Role.UNKNOWN:
+                    part.next_role = Role.PROMOTED
+
+    def _record(self, instance: Resource) -> None:
+        rating = self.scores.get(instance)
+        if rating is not None:
+            record = ScoreRecord("", instance.id, rating.node.name, rating.score, rating.causes)
+        else:
+            cause = self.cluster.cause(CauseKind.NODE, -INFINITY, detail=CauseDetail.of("not-active"))
+            record = ScoreRecord("", instance.id, "", -INFINITY, (cause,) if cause else ())
+        self.cluster.records.append(record)
+
+    def _place_to_promote(self, resource: Resource) -> ScoreEntry | None:
+        """Return the clone's entry for the node where `resource` can be promoted, or None."""
+        if not all(self._place_to_promote(child) for child in resource.children):
+            return None
+        node = single_node(resource)
+        if node is None:
+            return None
+        if not resource.managed:
+            if resource.current_role is not Role.PROMOTED:
+                return None
+        elif resource.priority < 0 or not _will_be_there(node):
+            return None
+        entry = self.clone.scores.get(node)
+        if entry is None:
+            return None
+        return entry if entry.count < self.clone.promoted_node_max or not resource.managed else None
+
+
+def _will_be_there(node: Node) -> bool:
+    """Return whether a node is available; a guest node only if its launcher is assigned to a node."""
+    launcher = node.launcher if node.is_guest else None
+    return node.available and (launcher is None or launcher.assigned is not None)
+
+
+def _leave_unpromoted(resource: Resource) -> None:
+    for part in resource.walk():
+        part.next_role = Role.UNPROMOTED if part.assigned_nodes else Role.STOPPED

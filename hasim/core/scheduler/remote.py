@@ -1,0 +1,130 @@
+"""Remote and guest nodes: machines without cluster software, reached through a connection that is itself a resource.
+
+A remote node is a top-level ``ocf:pacemaker:remote`` primitive. A guest node is what a resource (a virtual machine,
+usually) launches: its meta-attribute ``remote-node`` names the node, and the connection is implied.
+
+Corresponds to `link_rsc2remotenode` and `pe_create_remote_xml` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.core.node import Node, NodeKind
+from hasim.core.resource import Primitive, Resource
+from hasim.core.scheduler.working_set import WorkingSet
+
+_CONNECTION = {"class": "ocf", "provider": "pacemaker", "type": "remote"}
+_COPIED = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}
+"""Meta-attributes of the launcher, and what they are called for its connection."""
+
+
+def is_connection(element: Element) -> bool:
+    """Return whether an element (a primitive, or the history of one) is a connection to a node."""
+    return _CONNECTION.items() <= element.attributes.items()
+
+
+def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
+    """Add the remote and guest nodes that resources define; return the implied connections of the guest nodes."""
+    connections = _connections(cluster.cib.resources)
+    for element, _ in connections:
+        add_remote_node(cluster, element.id)
+    if connections:
+        cluster.sort_nodes()
+    return [element for element, is_implied in connections if is_implied]
+
+
+@cache_by_identity(16)
+def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
+    """All connections to remote and guest nodes, and whether each is implied by the resource that launches its node."""
+    connections = []
+    for element in resources.all("primitive", "group"):
+        if is_connection(element):
+            connections.append((element, False))
+            continue
+        for primitive in [element] if element.tag == "primitive" else element.all("primitive"):
+            connection = _implied_connection(primitive)
+            if connection is not None:
+                connections.append((connection, True))
+    return tuple(connections)
+
+
+def add_remote_node(cluster: WorkingSet, name: str) -> Node:
+    """The node called `name`, added as a remote node if missing. The caller must call `WorkingSet.sort_nodes`."""
+    node = cluster.node(name)
+    if node is None:
+        node = Node(name, name, NodeKind.REMOTE)
+        node.attributes["#kind"] = node.kind.value
+        cluster.add_node(node)
+    return node
+
+
+def _implied_connection(launcher: Element) -> Element | None:
+    """Return the connection to the guest node that a primitive launches, if it launches any."""
+    meta = dict(_literal_meta(launcher))
+    name = meta.get("remote-node")
+    if name is None:
+        return None
+    options = {option: meta[meta_name] for meta_name, option in _COPIED.items() if meta_name in meta}
+    parameters = {name: meta[f"remote-{name}"] for name in ("addr", "port") if f"remote-{name}" in meta}
+    return connection_element(
+        name, launcher.id, options, parameters, start_timeout=meta.get("remote-connect-timeout", "")
+    )
+
+
+def _literal_meta(element: Element) -> Iterator[tuple[str, str]]:
+    for block in element.all("meta_attributes"):
+        for pair in block.all("nvpair"):
+            yield pair.get("name") or "", pair.get("value") or ""
+
+
+def connection_element(
+    name: str,
+    launcher: str,
+    options: dict[str, str],
+    parameters: dict[str, str],
+    *,
+    start_timeout: str = "",
+) -> Element:
+    """Return the configuration of an implied connection to the node `name`, which the resource `launcher` launches."""
+    meta = {"container": launcher, "internal-rsc": "true", **options}
+    operations = [
+        Element("op", {"id": f"{name}-monitor-interval-30s", "name": "monitor", "interval": "30s", "timeout": "30s"})
+    ]
+    if start_timeout:
+        start = {"id": f"{name}-start-interval-0", "name": "start", "interval": "0", "timeout": start_timeout}
+        operations.append(Element("op", start))
+    children = [_pairs("meta_attributes", name, meta), Element("operations", {}, tuple(operations))]
+    if parameters:
+        children.append(_pairs("instance_attributes", name, parameters))
+    return Element("primitive", {"id": name, **_CONNECTION}, tuple(children))
+
+
+def _pairs(tag: str, owner: str, values: dict[str, str]) -> Element:
+    id = f"{owner}-{tag}"
+    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
+    return Element(tag, {"id": id}, tuple(pairs))
+
+
+def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
+    """Link a connection and its node to each other. The connection's `launcher` must have been set before."""
+    node = cluster.node(resource.id)
+    if node is None or not resource.is_remote_connection:
+        return
+    node.connection = resource
+    if resource.launcher is not None:
+        node.kind = NodeKind.GUEST
+        node.attributes["#kind"] = node.kind.value
+    elif not node.seen:
+        node.unclean = cluster.options.startup_fencing
+        node.unseen = True
+
+
+def guest_of(resource: Resource) -> Primitive | None:
+    """Return the connection to the guest node that a resource launches; None if it launches none."""
+    for launched in resource.launched:
+        if isinstance(launched, Primitive) and launched.is_remote_connection:
+            return launched
+    return None

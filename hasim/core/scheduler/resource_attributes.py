@@ -1,0 +1,61 @@
+"""Meta-attributes and instance attributes of resources, after inheritance, defaults and rules.
+
+Corresponds to `get_meta_attributes` and `pe_rsc_params` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from hasim.cib.nvset import unpack_nvpairs
+from hasim.cib.rule import RuleContext
+from hasim.core.node import Node
+from hasim.core.resource import Primitive, Resource
+
+
+def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
+    """The context for rules in the configuration of `resource`; it has node attributes only if `node` is given."""
+    rules = resource.cluster.rules
+    if isinstance(resource, Primitive):
+        return rules.for_agent(resource.agent, attributes=node.attributes if node is not None else None)
+    return rules if node is None else rules.for_node(node.attributes)
+
+
+def ancestry(resource: Resource) -> Iterator[Resource]:
+    """Return the resource, its parent, and so on."""
+    ancestor: Resource | None = resource
+    while ancestor is not None:
+        yield ancestor
+        ancestor = ancestor.parent
+
+
+def meta_attributes(resource: Resource) -> dict[str, str]:
+    """Return the meta-attributes of a resource.
+
+    Each of these fills in what those before it left open: the XML attributes of the element, its own
+    meta-attributes, those of its parents, rsc_defaults, and the parent's whole table.
+    """
+    context = rule_context(resource)
+    values = dict(resource.element.attributes)
+    for ancestor in ancestry(resource):
+        if resource.cluster.policy.keeps_inner_values:
+            values = unpack_nvpairs(ancestor.element, "meta_attributes", context) | values
+        else:
+            unpack_nvpairs(ancestor.element, "meta_attributes", context, into=values)
+    unpack_nvpairs(resource.cluster.cib.rsc_defaults, "meta_attributes", context, into=values)
+    if resource.parent is not None:
+        for name, value in resource.parent.meta.items():
+            values.setdefault(name, value)
+    return values
+
+
+def parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
+    """The instance attributes of a resource as they apply on `node`. The result is cached and must not be changed."""
+    known = resource.parameters_on.get(node)
+    if known is None:
+        context = rule_context(resource, node)
+        known = {}
+        for ancestor in ancestry(resource):
+            unpack_nvpairs(ancestor.element, "instance_attributes", context, into=known)
+        resource.parameters_on[node] = known
+    return known

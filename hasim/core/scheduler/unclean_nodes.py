@@ -1,0 +1,103 @@
+"""Marking nodes that must be fenced, and finding out whether they can be.
+
+Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.diagnostics import FencingDiagnostic
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, WorkingSet
+
+
+def request_fencing(
+    cluster: WorkingSet, node: Node, reason: Reason, *, priority_delay: bool = False
+) -> RequestedAction | None:
+    """Mark `node` as unclean and request its fencing because of `reason`.
+
+    Returns the request, which is also added to `WorkingSet.early`, or None if no fencing action is needed
+    (see `mark_unclean`).
+    """
+    if not mark_unclean(cluster, node, reason):
+        return None
+    request = RequestedAction(
+        RequestedActionKind.FENCE, node=node, reason=reason, priority_delay=priority_delay and not node.is_remote
+    )
+    cluster.early.append(request)
+    return request
+
+
+def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
+    """Mark `node` as unclean; return whether a fencing action is needed for it.
+
+    None is needed for a cluster node that is unclean already, nor for a guest node: that is fenced by recovering its
+    launcher, which is marked as failed instead. If the launcher is not configured any more, the connection is marked.
+    """
+    if _is_newly_unclean(node):
+        cluster.diagnostics.append(FencingDiagnostic(node, reason, can_fence(cluster, node)))
+    connection = node.connection
+    if node.is_guest:
+        launcher = node.launcher
+        if launcher is not None and not launcher.failed and launcher.managed:
+            node.needs_reset = True
+            launcher.failed = launcher.stop_if_failed = True
+        return False
+    if connection is not None and connection.was_launched:
+        node.needs_reset = True
+        connection.failed = connection.stop_if_failed = True
+        return False
+    if node.is_remote:
+        if connection is not None and connection.managed:
+            node.needs_reset = True
+    elif node.unclean:
+        return False
+    node.unclean = True
+    return True
+
+
+def _is_newly_unclean(node: Node) -> bool:
+    """Return whether a reason to fence `node` is its first; Pacemaker logs only that one."""
+    if node.is_guest:
+        return node.launcher is not None and not node.launcher.failed
+    if node.is_remote:
+        return not node.needs_reset and not (node.connection is not None and node.connection.was_launched)
+    return not node.unclean
+
+
+def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
+    """Request a stop of `resource` on `node`, and the fencing of the node if the stop cannot be run there."""
+    cluster.early.append(RequestedAction(RequestedActionKind.STOP, resource, node))
+    if resource.managed and not node.online and not node.unclean and not is_unstarted_guest(node):
+        request_fencing(cluster, node, Reason(ReasonKind.STOP_UNRUNNABLE))
+
+
+def is_unstarted_guest(node: Node) -> bool:
+    """Return whether `node` is a guest node that needs no recovery: if it is offline, it is just not started yet."""
+    return node.is_guest and not node.needs_reset
+
+
+def can_fence(cluster: WorkingSet, node: Node, beyond: frozenset[Node] = frozenset()) -> bool:
+    """Return whether `node` can be fenced: fence devices exist, and this partition may use them.
+
+    A guest node can be fenced if each host of its launcher is online or can be fenced. `beyond` holds the guest nodes
+    examined so far, because a status section can claim that guests host each other.
+    """
+    if node.is_guest:
+        hosts = node.launcher.active_on if node.launcher is not None else []
+        inside = beyond | {node}
+        return all(host.online or (host not in inside and can_fence(cluster, host, inside)) for host in hosts)
+    if not cluster.options.fencing_enabled or not cluster.has_fence_device:
+        return False
+    if cluster.quorate or cluster.options.no_quorum_policy == "ignore":
+        return True
+    return node.online and (not node.is_remote or _is_reachable(cluster, node))
+
+
+def _is_reachable(cluster: WorkingSet, node: Node) -> bool:
+    """Whether a remote node may be fenced without quorum: all nodes that may host its connection must be online."""
+    if cluster.options.fence_remote_without_quorum:
+        return True
+    connection = node.connection
+    return connection is not None and all(allowed.online for allowed in connection.scores)

@@ -1,0 +1,101 @@
+"""Reading a CIB into the working set of one decision.
+
+============ ==========================================================================
+options      cluster options
+nodes        nodes, their permanent attributes and capacities
+node_state   whether a cluster node is a working member
+remote_state whether a remote or guest node is online
+resources    primitives, groups and clones (`templates`, `upgrade`)
+bundle       bundles, from the elements that `bundle_config` makes
+============ ==========================================================================
+
+`hasim.core.scheduler.history` reads the histories of resources. The constraints (`location`, `colocation`,
+`tickets`, `health`) are read by `prepare` in `hasim.core.scheduler.placement.assign_all`.
+
+Corresponds to `pcmk_unpack_scheduler_input` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, tzinfo
+
+from hasim.cib.document import Cib
+from hasim.cib.ids import ElementIdIndex
+from hasim.cib.rule import RuleContext
+from hasim.cib.value_parsing import is_true, parse_integer
+from hasim.core.constraints import Ticket
+from hasim.core.scheduler.history.status import state_node, unpack_histories
+from hasim.core.scheduler.unpack.node_state import unpack_node_state
+from hasim.core.scheduler.unpack.nodes import unpack_nodes
+from hasim.core.scheduler.unpack.options import read_options
+from hasim.core.scheduler.unpack.resources import unpack_resources
+from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.core.scheduler.working_set import WorkingSet
+
+
+def unpack_cluster(
+    cib: Cib,
+    now: int,
+    *,
+    explain: bool = False,
+    policy: VersionPolicy = PACEMAKER_3_0,
+    zone: tzinfo = UTC,
+) -> WorkingSet:
+    """Read the nodes, resources, roles, and failures from a CIB without scheduling anything.
+
+    Parameters
+    ----------
+    cib : Cib
+        The configuration and status.
+    now : int
+        The current time, in seconds since the Unix epoch.
+    explain : bool, default False
+        Whether to record the causes of each score.
+    policy : VersionPolicy, optional
+        How to interpret the CIB where Pacemaker releases differ. Defaults to the behavior of Pacemaker 3.0.
+    zone : datetime.tzinfo, default UTC
+        The time zone of rule dates that have no offset.
+
+    Returns
+    -------
+    WorkingSet
+        The current state of the cluster.
+
+    Raises
+    ------
+    CibError
+        If the CIB defines too many instances of a resource.
+    """
+    rules = RuleContext(now, ElementIdIndex(cib.root), zone=zone, needs_node=policy.rules_need_node)
+    cluster = WorkingSet(cib, now, read_options(cib, rules), rules, policy, explain)
+    cluster.quorate = is_true(cib.root.get("have-quorum"))
+    cluster.dc_uuid = cib.root.get("dc-uuid") or ""
+    cluster.has_fence_device = cluster.options.have_watchdog
+    unpack_nodes(cluster)
+    builder = unpack_resources(cluster)
+    _unpack_tags(cluster)
+    _unpack_tickets(cluster)
+    cluster.node_states = cib.status.all("node_state")
+    for state in cluster.node_states:
+        node = state_node(cluster, state)
+        if node is None:
+            continue
+        if node.is_remote:  # its state follows from the history of its connection
+            node.remote_was_fenced = (parse_integer(state.get("node_fenced")) or 0) != 0
+        else:
+            unpack_node_state(cluster, node, state)
+    unpack_histories(cluster, builder)
+    return cluster
+
+
+def _unpack_tags(cluster: WorkingSet) -> None:
+    for tag in cluster.cib.section("tags").all("tag"):
+        members = (reference.id for reference in tag.all("obj_ref"))
+        cluster.tags[tag.id] = list(dict.fromkeys(members))
+
+
+def _unpack_tickets(cluster: WorkingSet) -> None:
+    section = cluster.cib.status.first("tickets")
+    for state in section.all("ticket_state") if section is not None else ():
+        granted, standby = is_true(state.get("granted")), is_true(state.get("standby"))
+        cluster.tickets[state.id] = Ticket(state.id, granted, standby, dict(state.attributes))

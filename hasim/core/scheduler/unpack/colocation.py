@@ -1,0 +1,270 @@
+"""Reading colocation constraints, and sorting those of one resource in the order in which they are applied.
+
+Corresponds to `pcmk__unpack_colocation` and `pcmk__new_colocation` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from hasim.cib.element import Element
+from hasim.cib.score import INFINITY, parse_score
+from hasim.cib.value_parsing import parse_boolean
+from hasim.core.constraints import Colocation
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import (
+    find_resource,
+    is_collective_name,
+    resolve,
+    resource_sets,
+    set_members,
+)
+from hasim.core.scheduler.working_set import WorkingSet
+
+DEFAULT_ATTRIBUTE = "#uname"
+GROUP_MEMBERS = "#group-members"
+"""The id of the colocations between the members of a group."""
+
+
+def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
+    """Read one ``rsc_colocation``."""
+    score = parse_score(element.get("score"))
+    sets = list(resource_sets(cluster, element))
+    if sets:
+        _unpack_sets(cluster, element, score, sets)
+        return
+    names = element.get("rsc") or "", element.get("with-rsc") or ""
+    collective = [is_collective_name(cluster, name) for name in names]
+    if all(collective):
+        return
+    if any(collective):
+        _unpack_collective(cluster, element, score, names)
+        return
+    dependent, primary = (find_resource(cluster, name) for name in names)
+    if dependent is not None and primary is not None:
+        roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
+        attribute = element.get("node-attribute") or DEFAULT_ATTRIBUTE
+        _configure(cluster, element, score, dependent, primary, roles, attribute)
+
+
+def _role(text: str | None) -> Role:
+    """Return the role that a colocation names; UNKNOWN, for any role, if that is Started."""
+    role = Role.parse(text)
+    return Role.UNKNOWN if role is Role.STARTED else role
+
+
+def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names: tuple[str, str]) -> None:
+    """Read a colocation with a template or tag on one side: it applies to each resource of that."""
+    roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
+    for dependent in resolve(cluster, names[0]):
+        for primary in resolve(cluster, names[1]):
+            _configure(cluster, element, score, dependent, primary, roles)
+
+
+def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
+    previous: Element | None = None
+    for resource_set in sets:
+        _within_set(cluster, element, score, resource_set)
+        if previous is not None:
+            _between_sets(cluster, element, score, previous, resource_set)
+        previous = resource_set
+
+
+def _is_sequential(resource_set: Element) -> bool:
+    return parse_boolean(resource_set.get("sequential")) is not False
+
+
+def _within_set(cluster: WorkingSet, element: Element, score: int, resource_set: Element) -> None:
+    own_score = resource_set.get("score")
+    score = score if own_score is None else parse_score(own_score)
+    if score == 0 or not _is_sequential(resource_set):
+        return
+    members = set_members(cluster, resource_set)
+    role = _role(resource_set.get("role"))
+    grouped = resource_set.get("ordering") in (None, "group")
+    for index, later in enumerate(members):
+        if score < 0:
+            for earlier in members[:index]:
+                _configure(cluster, element, score, later, earlier, (role, role), id=resource_set.id)
+        elif index > 0:
+            earlier = members[index - 1]
+            pair = (later, earlier) if grouped else (earlier, later)
+            _configure(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
+
+
+def _between_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
+    dependents, primaries = set_members(cluster, first), set_members(cluster, second)
+    if _is_sequential(first):
+        dependents = dependents[:1]
+    if _is_sequential(second):
+        primaries = primaries[-1:]
+    roles = _role(first.get("role")), _role(second.get("role"))
+    for dependent in dependents:
+        for primary in primaries:
+            _configure(cluster, element, score, dependent, primary, roles)
+
+
+def _configure(
+    cluster: WorkingSet,
+    element: Element,
+    score: int,
+    dependent: Resource,
+    primary: Resource,
+    roles: tuple[Role, Role],
+    attribute: str = DEFAULT_ATTRIBUTE,
+    *,
+    id: str = "",
+    influenced_by: Resource | None = None,
+) -> None:
+    configured = parse_boolean(element.get("influence"))
+    influence = (influenced_by or dependent).critical if configured is None else configured
+    colocation = Colocation(id or element.id, dependent, primary, score, *roles, attribute, influence)
+    if add_colocation(cluster, colocation):
+        cluster.constraint_log.append(colocation)
+
+
+def add_colocation(cluster: WorkingSet, colocation: Colocation) -> bool:
+    """Add a colocation to the cluster and to its two resources; return False if it has no effect (score 0)."""
+    if colocation.score == 0:
+        return False
+    cluster.colocations.append(colocation)
+    insert(colocation.dependent.this_with, colocation, by_primary=True)
+    insert(colocation.primary.with_this, colocation, by_primary=False)
+    return True
+
+
+def add_group_colocations(cluster: WorkingSet, group: Group) -> None:
+    """The members of a group must each be with the one before it."""
+    if not group.colocated:
+        return
+    for previous, member in zip(group.children, group.children[1:], strict=False):
+        add_colocation(
+            cluster,
+            Colocation(GROUP_MEMBERS, member, previous, INFINITY, influence=member.critical, explicit=False),
+        )
+
+
+# the order in which the colocations of a resource are applied
+
+_KINDS = ((Group, 1), (Clone, 2), (Bundle, 3))
+_Key = tuple[int, int, bool, str]
+
+
+def _rank(resource: Resource) -> _Key:
+    kind = next((rank for resource_type, rank in _KINDS if isinstance(resource, resource_type)), 0)
+    return -resource.priority, -kind, not resource.promotable, resource.id
+
+
+def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) -> None:
+    """Insert `new` into a sorted list, before colocations of the same rank."""
+    rank = _rank(new.primary if by_primary else new.dependent)
+    for index, other in enumerate(colocations):
+        if _rank(other.primary if by_primary else other.dependent) >= rank:
+            colocations.insert(index, new)
+            return
+    colocations.append(new)
+
+
+def this_with(resource: Resource) -> list[Colocation]:
+    """Return the colocations of which `resource` is a dependent, including those of the groups and clones around it."""
+    colocations: list[Colocation] = []
+    _collect(resource, resource, colocations, by_primary=True)
+    return colocations
+
+
+def with_this(resource: Resource) -> list[Colocation]:
+    """Return the colocations of which `resource` is a primary, including those of the groups and clones around it."""
+    colocations: list[Colocation] = []
+    _collect(resource, resource, colocations, by_primary=False)
+    return colocations
+
+
+def _collect(resource: Resource, origin: Resource, collected: list[Colocation], *, by_primary: bool) -> None:
+    match resource:
+        case Primitive():
+            if resource is origin:
+                _merge(collected, _own(resource, by_primary), by_primary)
+                if resource.parent is not None:
+                    _collect(resource.parent, origin, collected, by_primary=by_primary)
+            else:
+                for colocation in _own(resource, by_primary):
+                    if colocation.explicit:
+                        insert(collected, colocation, by_primary=by_primary)
+        case Group() if by_primary:
+            _collect_of_dependent_group(resource, origin, collected)
+        case Group():
+            if origin is resource or (resource.children and origin is resource.children[-1]):
+                _merge(collected, _own(resource, by_primary), by_primary)
+                if resource.parent is not None:
+                    _collect(resource.parent, origin, collected, by_primary=by_primary)
+                if resource.colocated:
+                    for member in resource.children:
+                        if member is not origin:
+                            _collect(member, origin, collected, by_primary=by_primary)
+        case Bundle():
+            if _is_placed_by(resource, origin):
+                _merge(collected, _own(resource, by_primary), by_primary)
+        case _:
+            _merge(collected, _own(resource, by_primary), by_primary)
+            if resource.parent is not None:
+                _collect(resource.parent, origin, collected, by_primary=by_primary)
+
+
+def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
+    """Whether a bundle's colocations apply to `origin`: to its containers, and while it chooses promoted instances."""
+    if origin is bundle or (isinstance(origin, Primitive) and origin.is_container):
+        return True
+    clone = bundle.inner
+    if clone is None or not clone.promotable:
+        return False
+    return clone.promotion_begun if origin is clone else clone.contains(origin) and origin.decided
+
+
+def _own(resource: Resource, by_primary: bool) -> list[Colocation]:
+    return resource.this_with if by_primary else resource.with_this
+
+
+def _collect_of_dependent_group(group: Group, origin: Resource, collected: list[Colocation]) -> None:
+    if origin is group or (group.children and origin is group.children[0]):
+        _merge(collected, group.this_with, True)
+        if group.parent is not None:
+            _collect(group.parent, origin, collected, by_primary=True)
+        if group.colocated:
+            for member in group.children:
+                if member is not origin:
+                    _collect(member, origin, collected, by_primary=True)
+        return
+    for member in group.children:
+        if member is origin:
+            return
+        if not member.managed:  # as it cannot be moved, `origin` must follow these itself
+            for colocation in group.this_with:
+                if colocation.score >= INFINITY:
+                    insert(collected, colocation, by_primary=True)
+            return
+
+
+def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary: bool) -> None:
+    """Add `extra` to `found`.
+
+    If `found` is not empty, the first of `extra` is added once for each of them, and the others never. This is a fault
+    of Pacemaker 3.0 (``pcmk__add_this_with_list`` and ``pcmk__add_with_this_list``), kept here because it decides about
+    scores: a resource with colocations of its own, inside a group or clone with several, is pulled by the first of
+    those several times. Pacemaker 2.1.5 still added each of them.
+    """
+    added = list(extra)
+    if not collected:
+        collected.extend(added)
+        return
+    for _ in added:
+        insert(collected, added[0], by_primary=by_primary)
+
+
+def has_influence(colocation: Colocation, primary: Resource | None = None) -> bool:
+    """Return whether the dependent's scores influence where `primary` (by default that of the colocation) is placed."""
+    primary = primary or colocation.primary
+    dependent = colocation.dependent
+    if isinstance(dependent, Primitive) and dependent.may_nest and not primary.failed and len(primary.active_on) == 1:
+        return False  # an active container that has not failed does not move for its connection
+    return colocation.influence or not primary.active_on

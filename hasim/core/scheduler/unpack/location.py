@@ -1,0 +1,210 @@
+"""Location constraints: which nodes a resource prefers, avoids, or may run on at all.
+
+Corresponds to `pcmk__unpack_location` and `pcmk__apply_locations` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from hasim.cib.element import Element
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
+from hasim.cib.score import INFINITY, add, parse_score
+from hasim.core.constraints import Location, NodeScore
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve, resource_sets, set_members
+from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.unpack.upgrade import upgrade_location
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import ResourceDiscovery, ScoreTable
+from hasim.util.posix_regex import PatternError, compile_pattern
+
+_DISCOVERY = {
+    "always": ResourceDiscovery.ALWAYS,
+    "never": ResourceDiscovery.NEVER,
+    "exclusive": ResourceDiscovery.EXCLUSIVE,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class _Target:
+    """A resource to which a constraint applies, with the data from its resource set or pattern, if any."""
+
+    resource: Resource
+    role: str | None = None
+    score: str | None = None
+    groups: tuple[str, ...] = ()
+
+
+def unpack_location(cluster: WorkingSet, element: Element) -> None:
+    """Read one ``rsc_location``."""
+    for single in upgrade_location(element):
+        for target in _targets(cluster, single):
+            location = _read(cluster, single, target)
+            if location is not None:
+                add_location(cluster, location)
+
+
+def add_location(cluster: WorkingSet, location: Location) -> None:
+    """Add a location constraint, in front of the resource's older ones."""
+    if location.discovery is ResourceDiscovery.EXCLUSIVE:
+        location.resource.exclusive_discovery = True
+    location.resource.locations.insert(0, location)
+    cluster.locations.append(location)
+
+
+def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
+    name, pattern = element.get("rsc"), element.get("rsc-pattern")
+    if name is not None:
+        for resource in resolve(cluster, name):
+            yield _Target(resource)
+    elif pattern is not None:
+        yield from match_pattern(cluster, pattern)
+    else:
+        for resource_set in resource_sets(cluster, element):
+            for resource in set_members(cluster, resource_set):
+                yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
+
+
+def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
+    """Return the top-level resources whose ids match; with a leading "!", those whose ids do not."""
+    inverted = pattern.startswith("!")
+    try:
+        compiled = compile_pattern(pattern[1:] if inverted else pattern)
+    except PatternError:
+        return
+    for resource in cluster.resources:
+        match = compiled.search(resource.id)
+        if inverted and match is None:
+            yield _Target(resource)
+        elif match is not None and not inverted:
+            yield _Target(resource, groups=match.groups())
+
+
+def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | None:
+    role = target.role or element.get("role")
+    node_name, score = element.get("node"), target.score or element.get("score")
+    if node_name is not None and score is not None:
+        node = cluster.node(node_name)
+        if node is None or node.name.lower() != node_name.lower():
+            return None  # unlike elsewhere, an id is not accepted
+        entries = [NodeScore(node, parse_score(score))]
+    else:
+        first = element.first("rule")
+        rule = cluster.rules.references.resolve(first) if first is not None else None
+        if rule is None:
+            return None
+        role = role or rule.get("role")
+        entries = list(_scored_nodes(cluster, rule, target))
+    discovery = _DISCOVERY.get((element.get("resource-discovery") or "").lower(), ResourceDiscovery.ALWAYS)
+    return Location(element.id, target.resource, entries, _filter(role), discovery)
+
+
+def _filter(text: str | None) -> Role:
+    """Return the role to which a constraint is limited; UNKNOWN (any role) unless it is Stopped or Promoted."""
+    role = Role.parse(text)
+    return role if role in (Role.STOPPED, Role.PROMOTED) else Role.UNKNOWN
+
+
+def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
+    attribute = rule.get("score-attribute") if rule.get("score") is None else None
+    if attribute is not None:
+        attribute = expand_groups(attribute, target.groups)
+    score: int | None = parse_score(rule.get("score"))
+    context = replace(cluster.rules, groups=target.groups, meta=target.resource.meta)
+    uses_parameters = _uses_parameters(rule)
+    for node in cluster.nodes:
+        on_node = context.for_node(node.attributes)
+        if uses_parameters:
+            on_node = _with_parameters(on_node, target.resource, node.name)
+        if not evaluate_rule(rule, on_node):
+            continue
+        if attribute is not None:
+            text = node.attributes.get(attribute)
+            score = _attribute_score(text, always=cluster.policy.scores_without_value)
+        if score is not None and cluster.policy.or_rules_add_to_node and rule.get("boolean-op") == "or":
+            yield NodeScore(node, add(node.master.score, score), rule.id)
+        elif score is not None:
+            yield NodeScore(node, score, rule.id)
+
+
+@cache_by_identity(500)
+def _uses_parameters(rule: Element) -> bool:
+    return any(element.get("value-source") == "param" for element in rule.walk())
+
+
+def _with_parameters(context: RuleContext, resource: Resource, node_name: str) -> RuleContext:
+    first = next(resource.leaves(), None)
+    if not isinstance(first, Primitive):
+        return context
+    return replace(context, parameters=parameters(first, resource.cluster.node(node_name)))
+
+
+def _attribute_score(text: str | None, *, always: bool) -> int | None:
+    """The score that a node attribute holds, or None; with `always`, -INFINITY for no attribute and 0 for no score."""
+    if always:
+        return -INFINITY if text is None else parse_score(text)
+    if not text:
+        return None
+    score = parse_score(text, -1)
+    return None if score == -1 and parse_score(text, 1) == 1 else score
+
+
+# applying
+
+
+def apply_locations(cluster: WorkingSet) -> None:
+    """Put the scores of all location constraints into the tables, the newest first."""
+    for location in reversed(cluster.locations):
+        apply_location(location.resource, location)
+
+
+def apply_location(resource: Resource, location: Location, *, factor: int = 1) -> None:
+    """Apply `location` to `resource` and its parts. With the factor 0, it adds no scores, only missing nodes."""
+    apply_to_table(resource, location, factor)
+    if isinstance(resource, Group):
+        for index, member in enumerate(resource.children):
+            apply_location(member, location, factor=factor if index == 0 or not resource.colocated else 0)
+    elif isinstance(resource, Clone):
+        for instance in resource.children:
+            apply_location(instance, location, factor=factor)
+    elif isinstance(resource, Bundle):
+        _apply_to_bundle(resource, location, factor)
+
+
+def _apply_to_bundle(bundle: Bundle, location: Location, factor: int) -> None:
+    """Apply `location` to containers and addresses and, if it is for the promoted role, to the bundled resource."""
+    for replica in bundle.replicas:
+        for part in (replica.container, replica.ip):
+            if part is not None:
+                apply_location(part, location, factor=factor)
+    if bundle.inner is not None and location.role is Role.PROMOTED:
+        apply_location(bundle.inner, location, factor=factor)
+        bundle.inner.locations.insert(0, location)
+
+
+def apply_to_table(resource: Resource, location: Location, factor: int = 1, table: ScoreTable | None = None) -> None:
+    """Apply `location` to the table of one resource, if the resource is to have the role it is for.
+
+    A node without an entry gets one: that is how a resource is allowed somewhere in an opt-in cluster. `table` is
+    changed instead of the resource's own table.
+    """
+    if location.role is not Role.UNKNOWN and location.role is not resource.next_role:
+        return
+    cluster = resource.cluster
+    scores = resource.scores if table is None else table
+    for node_score in location.entries:
+        score = node_score.score * factor
+        entry = scores.get(node_score.node)
+        cause = cluster.cause(location.kind, score, location.id, rule=node_score.rule) if score else None
+        if entry is None:
+            entry = scores[node_score.node] = node_score.node.master.copy()
+            entry.put(0)
+        entry.add(score, cause)
+        if entry.discovery < location.discovery:
+            entry.discovery = location.discovery
+            if location.discovery is ResourceDiscovery.EXCLUSIVE:
+                resource.exclusive_discovery = True

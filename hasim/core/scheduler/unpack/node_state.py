@@ -1,0 +1,127 @@
+"""Whether a node is a working member of the cluster, from its ``node_state``.
+
+Corresponds to `determine_online_status_fencing` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from hasim.cib.element import Element
+from hasim.cib.score import INFINITY
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.node import Node
+from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.unclean_nodes import mark_unclean, request_fencing
+from hasim.core.scheduler.unpack.nodes import read_attributes
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import CauseDetail, CauseKind
+
+
+def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
+    """Read the transient attributes of `node`, and find out whether it is online and clean."""
+    transient = state.first("transient_attributes") or Element("transient_attributes")
+    read_attributes(cluster, node, transient, "instance_attributes", transient=True)
+    node.unclean = False
+    node.seen = True
+    node.standby = is_true(node.attributes.get("standby"))
+    node.maintenance = is_true(node.attributes.get("maintenance"))
+    node.shutting_down = node.attributes.get("shutdown", "0") not in ("", "0")
+    _Membership(cluster, node, state).decide()
+    _score_master(cluster, node)
+    if node.online and not cluster.quorate and cluster.options.no_quorum_policy == "fence":
+        request_fencing(cluster, node, Reason(ReasonKind.NO_MEMBERSHIP_QUORUM))
+
+
+def _score_master(cluster: WorkingSet, node: Node) -> None:
+    """If the node is offline or shutting down, ban it in all entries of score tables that are created later."""
+    if not node.online or node.shutting_down:
+        detail = CauseDetail.of("shutting-down" if node.online else "offline")
+        node.master.ban(cluster.cause(CauseKind.NODE, -INFINITY, detail=detail))
+
+
+class _Membership:
+    """The state of a node according to the membership layer and the controllers."""
+
+    def __init__(self, cluster: WorkingSet, node: Node, state: Element) -> None:
+        self.cluster = cluster
+        self.node = node
+        self.member = _when(state.get("in_ccm"), cluster.now)
+        """Epoch seconds since when it is a member, 0 if it is none, -1 if it was never seen."""
+        self.peer = _peer(state.get("crmd"))
+        """The same of the controller's process group."""
+        self.join = state.get("join") or cluster.policy.default_join
+        self.expected = state.get("expected") or "down"
+
+    def decide(self) -> None:
+        if self.cluster.options.fencing_enabled:
+            self._with_fencing()
+        else:
+            self._without_fencing()
+
+    def _without_fencing(self) -> None:
+        node = self.node
+        if self.member > 0 and self.peer > 0 and self.join == "member":
+            node.online = True
+        elif self.member > 0 and self.peer <= 0 and self.expected == "member" and not node.shutting_down:
+            mark_unclean(self.cluster, node, Reason(ReasonKind.UNEXPECTEDLY_DOWN))
+
+    def _with_fencing(self) -> None:
+        node = self.node
+        node.online = self.member > 0
+        if node.shutting_down:
+            node.online = self.peer > 0
+        elif self.member < 0:
+            self._fence(ReasonKind.NOT_SEEN)
+        elif self.join == "banned":
+            self._fence(ReasonKind.CRITERIA)
+        elif _wants_termination(node):
+            if self.member > 0 or self.peer > 0 or self.join not in ("", "down"):
+                self._fence(ReasonKind.REQUESTED)
+        elif self.expected == "down":
+            self._expected_down()
+        elif self.member <= 0:
+            self._fence(ReasonKind.LEFT, priority_delay=True)
+        elif self.peer <= 0:
+            self._fence(ReasonKind.NO_PROCESS)
+        elif self.join == "member":
+            pass
+        elif self.join in ("pending", "down"):
+            node.pending = node.standby = True
+        else:
+            self._fence(ReasonKind.UNKNOWN_STATE)
+
+    def _expected_down(self) -> None:
+        if self._pending_too_long():
+            self._fence(ReasonKind.PENDING)
+        elif self.member > 0 or self.peer > 0:
+            self.node.pending = self.node.standby = True
+
+    def _pending_too_long(self) -> bool:
+        timeout = self.cluster.options.node_pending_timeout
+        if timeout <= 0 or self.member <= 0 or self.peer > 0:
+            return False
+        self.cluster.rules.boundaries.append(self.member + timeout)
+        return self.cluster.now >= self.member + timeout
+
+    def _fence(self, kind: ReasonKind, *, priority_delay: bool = False) -> None:
+        request_fencing(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
+
+
+def _when(text: str | None, now: int) -> int:
+    """The time that `text` gives as epoch seconds or a boolean: `now` for true, 0 for false; -1 if it is missing."""
+    if text is None:
+        return -1
+    flag = parse_boolean(text)
+    if flag is not None:
+        return max(now, 1) if flag else 0
+    return parse_integer(text) or 0
+
+
+def _peer(text: str | None) -> int:
+    if text is None or text == "offline":
+        return 0
+    return 1 if text == "online" else parse_integer(text) or 0
+
+
+def _wants_termination(node: Node) -> bool:
+    text = node.attributes.get("terminate")
+    return is_true(text) or (parse_integer(text) or 0) > 0

@@ -1,0 +1,96 @@
+"""Reading the cluster options.
+
+Corresponds to `unpack_config` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import lru_cache
+
+from hasim.cib.document import Cib
+from hasim.cib.duration import parse_duration, to_seconds
+from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
+from hasim.cib.rule import RuleContext
+from hasim.cib.score import INFINITY, parse_score
+from hasim.cib.value_parsing import parse_boolean, parse_integer
+from hasim.core.scheduler.working_set import ClusterOptions
+
+_LEGACY = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
+_QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}
+_PLACEMENTS = ("default", "utilization", "balanced", "minimal")
+_HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "custom")
+
+
+def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
+    """Return the options of a CIB. What is absent or not a valid value has its default."""
+    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
+    return _options(tuple(values.items()), bool(had_quorum))
+
+
+@lru_cache(maxsize=64)
+def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
+    """Remembered, since nearly all decisions are about a cluster whose options are as they were."""
+    values = dict(pairs)
+
+    def text(name: str) -> str | None:
+        return values.get(name, values.get(_LEGACY.get(name, name)))
+
+    def flag(name: str, default: bool) -> bool:
+        value = parse_boolean(text(name))
+        return default if value is None else value
+
+    def choice(name: str, choices: tuple[str, ...]) -> str:
+        value = (text(name) or "").lower()
+        return value if value in choices else choices[0]
+
+    fencing = flag("fencing-enabled", True)
+    colours = _health_colours(values)
+    return ClusterOptions(
+        values=values,
+        symmetric=flag("symmetric-cluster", True),
+        fencing_enabled=fencing,
+        have_watchdog=flag("have-watchdog", False),
+        startup_fencing=fencing and flag("startup-fencing", True),
+        no_quorum_policy=_quorum_policy(text("no-quorum-policy"), fencing and had_quorum),
+        maintenance_mode=flag("maintenance-mode", False),
+        stop_all_resources=flag("stop-all-resources", False),
+        stop_removed_resources=flag("stop-removed-resources", True),
+        placement_strategy=choice("placement-strategy", _PLACEMENTS),
+        shutdown_lock=flag("shutdown-lock", False),
+        shutdown_lock_limit=to_seconds(parse_duration(text("shutdown-lock-limit"))),
+        node_pending_timeout=to_seconds(parse_duration(text("node-pending-timeout"))),
+        health_strategy=choice("node-health-strategy", _HEALTH_STRATEGIES),
+        health_base=parse_score(text("node-health-base")),
+        health_green=colours["green"],
+        health_yellow=colours["yellow"],
+        health_red=colours["red"],
+        start_failure_is_fatal=flag("start-failure-is-fatal", True),
+        enable_startup_probes=flag("enable-startup-probes", True),
+        concurrent_fencing=flag("concurrent-fencing", True),
+        fence_remote_without_quorum=flag("fence-remote-without-quorum", False),
+        fencing_action=text("fencing-action") or values.get("stonith-action") or "reboot",
+    )
+
+
+def _quorum_policy(text: str | None, may_fence: bool) -> str:
+    """The effective no-quorum-policy: ``fence`` means ``stop`` without fencing, or if there has never been quorum."""
+    policy = _QUORUM_POLICIES.get((text or "").lower(), "stop")
+    return "stop" if policy == "fence" and not may_fence else policy
+
+
+def _health_colours(values: Mapping[str, str]) -> dict[str, int]:
+    """What the colours mean as scores under the chosen node-health-strategy."""
+    strategy = values.get("node-health-strategy", "none").lower()
+    if strategy == "migrate-on-red":
+        return {"green": 0, "yellow": 0, "red": -INFINITY}
+    if strategy == "only-green":
+        return {"green": 0, "yellow": -INFINITY, "red": -INFINITY}
+    if strategy not in ("progressive", "custom"):
+        return {"green": 0, "yellow": 0, "red": 0}
+    return {
+        "green": parse_score(values.get("node-health-green")),
+        "yellow": parse_score(values.get("node-health-yellow")),
+        "red": parse_score(values.get("node-health-red"), -INFINITY),
+    }

@@ -1,0 +1,369 @@
+"""Reading the resources section: templates, primitives, groups, clones and their instances.
+
+Corresponds to `unpack_resources` and `pe__unpack_resource` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from hasim.cib.duration import parse_duration, to_seconds
+from hasim.cib.element import Element
+from hasim.cib.errors import CibError
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.cib.nvset import unpack_nvpairs
+from hasim.cib.schema.enumerations import has_legacy_schema
+from hasim.cib.score import INFINITY, parse_score
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.resource import Clone, Group, Primitive, Resource
+from hasim.core.roles import MultipleActive, Requires, Role
+from hasim.core.scheduler.remote import add_remote_nodes, is_connection, link_connection
+from hasim.core.scheduler.resource_attributes import meta_attributes, parameters, rule_context
+from hasim.core.scheduler.unpack.bundle import make_bundle
+from hasim.core.scheduler.unpack.upgrade import upgrade_resource
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import ResourceDiscovery
+
+
+def with_template(element: Element, template: Element) -> Element:
+    """`element` merged with the `template` that it names.
+
+    The result is a copy of the template with the resource's id, and with the resource's own children after those of the
+    template, which gives them precedence. An operation of the resource replaces one with the same name and role.
+    """
+    kept = [child for child in template.children if child.tag != "operations"]
+    theirs, own = template.first("operations"), element.first("operations")
+    if theirs is not None and own is None:
+        kept = list(template.children)
+    children = [_merged(theirs, child) if theirs and child is own else child for child in element.children]
+    return Element(element.tag, {**template.attributes, "id": element.id}, (*kept, *children))
+
+
+def _merged(theirs: Element, own: Element) -> Element:
+    taken = {_purpose(operation) for operation in own.all("op")}
+    return own.with_children(
+        (*own.children, *(inherited for inherited in theirs.all("op") if _purpose(inherited) not in taken))
+    )
+
+
+def _purpose(operation: Element) -> tuple[str, str]:
+    """Return the name and role of an operation; Unpromoted (or Slave) counts as Started."""
+    role = operation.get("role") or "Started"
+    return operation.get("name") or "", "Started" if role in ("Unpromoted", "Slave") else role
+
+
+RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
+MOST_INSTANCES = 10_000
+"""A clone-max beyond this can only be a mistake, and would not fit into memory."""
+_ONLY_OCF_KNOWS = frozenset({"ocf", "stonith"})
+"""Agent classes that support globally unique clones."""
+_MULTIPLE_ACTIVE = {member.value: member for member in MultipleActive}
+_REQUIRES = {member.value: member for member in Requires}
+
+
+def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
+    """Create all configured resources; the greatest priority first, otherwise in document order.
+
+    Returns the builder, to create the resources that are found only in the status section.
+    """
+    templates = {template.id: template for template in cluster.cib.resources.all("template")}
+    cluster.templates = {name: [] for name in templates}
+    cluster.unfencing_used = _uses_unfencing(cluster.cib.resources) or _uses_unfencing(cluster.cib.rsc_defaults)
+    builder = ResourceBuilder(cluster, templates)
+    implied = add_remote_nodes(cluster)
+    for element in (*cluster.cib.resources.all(*RESOURCE_TAGS), *implied):
+        resource = builder.make(element)
+        if resource is not None:
+            cluster.resources.append(resource)
+    cluster.resources.sort(key=lambda resource: -resource.priority)
+    leaves = list(cluster.leaves())
+    for leaf in leaves:  # for connections into bundles, this only adds them to `launched`
+        link_launcher(cluster, leaf)
+    for leaf in leaves:
+        if leaf.parent is None or cluster.policy.finds_connections_in_groups:
+            link_connection(cluster, leaf)
+    return builder
+
+
+@cache_by_identity(16)
+def _uses_unfencing(section: Element) -> bool:
+    return any(
+        pair.get("name") in ("requires", "provides") and pair.get("value") == "unfencing"
+        for block in section.walk()
+        if block.tag == "meta_attributes"
+        for pair in block.all("nvpair")
+    )
+
+
+def link_launcher(cluster: WorkingSet, resource: Resource) -> None:
+    """Link a resource and the one that launches it (meta-attribute ``container``) to each other."""
+    launcher = cluster.by_id.get(resource.meta.get("container", ""))
+    if isinstance(launcher, Primitive) and launcher is not resource:
+        resource.launcher = launcher
+        launcher.launched.append(resource)
+
+
+@dataclass(slots=True)
+class ResourceBuilder:
+    """Creates resources from their XML elements."""
+
+    cluster: WorkingSet
+    templates: dict[str, Element] = field(default_factory=dict)
+
+    def make(
+        self, element: Element, parent: Resource | None = None, instance: int | None = None, *, removed: bool = False
+    ) -> Resource | None:
+        """The resource that `element` configures, with its parts; None if it is unusable and therefore ignored."""
+        upgraded = self._newest(element)
+        if upgraded is None or not upgraded.id:
+            return None
+        match upgraded.tag:
+            case "primitive":
+                return self._primitive(upgraded, parent, instance, removed)
+            case "group":
+                return self._group(upgraded, parent, instance, removed)
+            case "clone":
+                return self.clone(upgraded) if parent is None else None
+            case "bundle":
+                return make_bundle(self, upgraded) if parent is None else None
+        return None
+
+    def _newest(self, element: Element) -> Element | None:
+        return upgrade_resource(element, keep_removed=self.cluster.policy.keeps_removed_kinds)
+
+    def _primitive(
+        self, element: Element, parent: Resource | None, instance: int | None, removed: bool
+    ) -> Primitive | None:
+        expanded = self.expand(element)
+        if expanded is None or _cannot_be_promoted(expanded, parent):
+            return None
+        primitive = Primitive(self.cluster, _full_id(expanded, instance), expanded, parent, instance=instance)
+        primitive.agent_class = expanded.get("class") or ""
+        primitive.provider = expanded.get("provider") or ""
+        primitive.type = expanded.get("type") or ""
+        primitive.removed = removed
+        primitive.is_remote_connection = is_connection(expanded)
+        self._read_operations(primitive)
+        self.set_up(primitive)
+        if primitive.is_remote_connection:
+            self._read_connection_options(primitive)
+        if expanded.first("utilization") is not None:
+            utilization = unpack_nvpairs(expanded, "utilization", rule_context(primitive))
+            primitive.utilization = {name: parse_integer(value) or 0 for name, value in utilization.items()}
+        if primitive.is_fence_device:
+            self.cluster.has_fence_device = True
+        return primitive
+
+    def _read_connection_options(self, connection: Primitive) -> None:
+        """Read the reconnect_interval of a connection, which is also its failure-timeout, and how it may move."""
+        interval = parameters(connection).get("reconnect_interval")
+        if interval is not None:
+            connection.reconnect_interval = parse_duration(interval)
+            connection.failure_timeout = to_seconds(connection.reconnect_interval)
+        if "container" in connection.meta:
+            for node in self.cluster.nodes:
+                if node.master.discovery is not ResourceDiscovery.NEVER:
+                    connection.scores.entry(node)
+        elif "allow-migrate" not in connection.meta:
+            connection.allow_migrate = True
+
+    def expand(self, element: Element) -> Element | None:
+        """`element` with the template it names (if any) merged in; None if there is no such template."""
+        name = element.get("template")
+        if name is None:
+            return element
+        template = self.templates.get(name)
+        if template is None:
+            return None
+        users = self.cluster.templates[name]
+        if element.id not in users:
+            users.append(element.id)
+        return with_template(element, template)
+
+    def _read_operations(self, primitive: Primitive) -> None:
+        resolve = self.cluster.rules.references.resolve
+        for block in primitive.element.all("operations"):
+            target = resolve(block)
+            for operation in target.all("op") if target is not None else ():
+                resolved = resolve(operation)
+                if resolved is not None:
+                    key = (resolved.get("name") or "", parse_duration(resolved.get("interval")))
+                    primitive.operations.append(resolved)
+                    if key in primitive.operation_by_key:
+                        primitive.ambiguous.add(key)
+                    else:
+                        primitive.operation_by_key[key] = resolved
+
+    def _group(self, element: Element, parent: Resource | None, instance: int | None, removed: bool) -> Group:
+        group = Group(self.cluster, _full_id(element, instance), element, parent, instance=instance, removed=removed)
+        self.set_up(group)
+        group.ordered = parse_boolean(group.meta.get("ordered")) is not False
+        group.colocated = parse_boolean(group.meta.get("collocated")) is not False
+        members = (self.make(child, group, instance, removed=removed) for child in element.all("primitive"))
+        group.children = [member for member in members if member is not None]
+        return group
+
+    def clone(self, element: Element, parent: Resource | None = None) -> Clone | None:
+        """Return the clone that `element` configures; None if it is unusable and therefore ignored."""
+        child = next(iter(element.all("group", "primitive")), None)
+        if child is None or not child.id or self._newest(child) is None:
+            return None
+        clone = Clone(self.cluster, element.id, element, parent)
+        self.set_up(clone)
+        classes = [expanded.get("class") or "" for expanded in self._primitives_of(child)]
+        if not classes:
+            self.cluster.by_id.pop(clone.id, None)
+            return None
+        self._read_clone_options(clone, classes)
+        if child.tag == "primitive" and clone.is_promotable and classes != ["ocf"]:
+            self.cluster.by_id.pop(clone.id, None)
+            return None
+        for number in range(max(clone.clone_max, 1)):
+            self.add_instance(clone, number, removed=clone.clone_max == 0)
+        return clone
+
+    def _primitives_of(self, child: Element) -> list[Element]:
+        members = [child] if child.tag == "primitive" else child.all("primitive")
+        return [expanded for member in members if (expanded := self.expand(member)) is not None]
+
+    def _read_clone_options(self, clone: Clone, classes: list[str]) -> None:
+        """Read the options of a clone of primitives of these agent classes."""
+        meta = clone.meta
+        meta.setdefault("resource-stickiness", "1")
+        clone.is_promotable = is_true(meta.get("promotable"))
+        if clone.is_promotable:
+            clone.promoted_max = _count(meta, "promoted-max", "master-max")
+            clone.promoted_node_max = _count(meta, "promoted-node-max", "master-node-max")
+        known = max(len(self.cluster.nodes), 1)
+        clone.clone_max = _whole(meta.get("clone-max"), known)
+        if clone.clone_max > MOST_INSTANCES:
+            raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MOST_INSTANCES}")
+        clone.clone_node_max = _whole(meta.get("clone-node-max"), 1)
+        configured = meta.get("globally-unique")
+        several = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
+        clone.unique = several if configured is None else is_true(configured)
+        if clone.unique and not all(agent_class in _ONLY_OCF_KNOWS for agent_class in classes):
+            clone.unique = False
+            clone.clone_max = min(clone.clone_max, known)
+        if not clone.unique:
+            clone.clone_node_max = min(clone.clone_node_max, 1)
+        meta["globally-unique"] = "true" if clone.unique else "false"
+        clone.interleave = is_true(meta.get("interleave"))
+        clone.ordered = is_true(meta.get("ordered"))
+        clone.notify = is_true(meta.get("notify"))
+
+    def add_instance(self, clone: Clone, number: int, *, removed: bool = False) -> Resource:
+        """Create the instance `number` of a clone."""
+        child = clone.element.all("group", "primitive")[0]
+        instance = self.make(child, clone, number, removed=removed)
+        assert instance is not None  # checked when the clone was made
+        clone.children.append(instance)
+        return instance
+
+    def set_up(self, resource: Resource) -> None:
+        """Read the options common to all kinds of resources, fill the score table, and register the resource's id."""
+        cluster = self.cluster
+        if isinstance(resource.parent, Clone):
+            instances = resource.parent.children  # all of them have the same meta-attributes
+            resource.meta = dict(instances[0].meta) if instances else meta_attributes(resource)
+            resource.meta["clone-max"] = str(resource.parent.clone_max)
+        else:
+            resource.meta = meta_attributes(resource)
+        _read_options(resource)
+        top = resource.top
+        if top is not resource:
+            resource.unique = top.unique
+        if cluster.options.symmetric:
+            for node in cluster.nodes:
+                if node.master.discovery is not ResourceDiscovery.NEVER:
+                    resource.scores[node] = node.master.copy()
+        cluster.by_id.setdefault(resource.id, resource)
+
+
+def _cannot_be_promoted(primitive: Element, parent: Resource | None) -> bool:
+    """Return whether the primitive is in a promotable clone although its agent class does not support promotion."""
+    return parent is not None and parent.top.promotable and primitive.get("class") != "ocf"
+
+
+def _full_id(element: Element, instance: int | None) -> str:
+    return element.id if instance is None else f"{element.id}:{instance}"
+
+
+def _whole(text: str | None, default: int) -> int:
+    """`text` as a number of at least 0; a text that is no number counts as 0."""
+    return default if text is None else max(parse_integer(text) or 0, 0)
+
+
+def _count(meta: dict[str, str], name: str, legacy: str) -> int:
+    return _whole(meta.get(name, meta.get(legacy)), 1)
+
+
+def _get_default_stickiness(cluster: WorkingSet) -> str | None:
+    """Return the property that Pacemaker 1.1 reads, and that later releases convert when they upgrade its CIB."""
+    value = cluster.options.values.get("default-resource-stickiness")
+    return value if value is not None and has_legacy_schema(cluster.cib) else None
+
+
+def _read_options(resource: Resource) -> None:
+    """Read the meta-attributes that are options of all kinds of resources. What is not set keeps its default."""
+    meta = resource.meta
+    resource.priority = parse_score(meta.get("priority"))
+    resource.stickiness = parse_score(meta.get("resource-stickiness") or _get_default_stickiness(resource.cluster))
+    if "migration-threshold" in meta:
+        resource.migration_threshold = _threshold(
+            meta["migration-threshold"], resource.cluster.policy.invalid_threshold
+        )
+    if "failure-timeout" in meta:
+        resource.failure_timeout = to_seconds(parse_duration(meta["failure-timeout"]))
+    resource.multiple_active = _MULTIPLE_ACTIVE.get(meta.get("multiple-active", "").lower(), MultipleActive.STOP_START)
+    resource.critical = parse_boolean(meta.get("critical")) is not False
+    resource.allow_unhealthy_nodes = is_true(meta.get("allow-unhealthy-nodes"))
+    resource.allow_migrate = is_true(meta.get("allow-migrate"))
+    _read_management(resource)
+    if "target-role" in meta:
+        resource.target_role = resource.next_role = _target_role(resource)
+    resource.requires = _requires(resource)
+
+
+def _threshold(text: str, invalid: int) -> int:
+    """Return the migration threshold; `invalid` for a text that is no score."""
+    score = parse_score(text, invalid)
+    return score if score >= 0 else INFINITY
+
+
+def _read_management(resource: Resource) -> None:
+    text = resource.meta.get("is-managed", "default")
+    managed = True if text.lower() == "default" else parse_boolean(text)
+    if not (resource.cluster.policy.invalid_is_managed if managed is None else managed):
+        resource.managed = False
+    if is_true(resource.meta.get("maintenance")) or resource.cluster.options.maintenance_mode:
+        resource.managed = False
+        resource.maintenance = True
+
+
+def _target_role(resource: Resource) -> Role:
+    """Return the target-role if it is Stopped, or Unpromoted in a promotable clone; else UNKNOWN."""
+    role = Role.parse(resource.meta.get("target-role"))
+    if role is Role.UNPROMOTED:
+        top = resource.top
+        return role if isinstance(top, Clone) and is_true(top.meta.get("promotable")) else Role.UNKNOWN
+    return role if role is Role.STOPPED else Role.UNKNOWN
+
+
+def _requires(resource: Resource) -> Requires:
+    options = resource.cluster.options
+    fence_device = isinstance(resource, Primitive) and resource.is_fence_device
+    wanted = _REQUIRES.get(resource.meta.get("requires", "").lower()) or _default_requires(resource, fence_device)
+    if wanted is Requires.UNFENCING and (fence_device or not options.fencing_enabled):
+        return Requires.QUORUM
+    return wanted
+
+
+def _default_requires(resource: Resource, fence_device: bool) -> Requires:
+    if fence_device or (isinstance(resource, Primitive) and resource.is_remote_connection):
+        return Requires.QUORUM
+    if resource.cluster.unfencing_used:
+        return Requires.UNFENCING
+    if resource.cluster.options.fencing_enabled:
+        return Requires.FENCING
+    return Requires.NOTHING if resource.cluster.options.no_quorum_policy == "ignore" else Requires.QUORUM

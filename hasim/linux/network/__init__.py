@@ -1,0 +1,1 @@
+"""The simulated network: links, name resolution, reachability, and firewalls."""

@@ -1,0 +1,254 @@
+"""The autosave file: a valid session file that is updated after every input.
+
+New inputs are appended; any other change rewrites the file. Undone inputs and other branches are stored in the
+header under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another process has
+modified the file, writing raises `JournalConflictError` instead of overwriting its session.
+"""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from hasim.replay.inputs import (
+    AUTOSAVE_KEY,
+    CHECKSUM_KEY,
+    SessionError,
+    SessionInput,
+    format_session_file,
+    parse_session_file,
+)
+from hasim.replay.storage import get_storage
+
+LEARNER_KEYS = ("answer", "asked", "verdict")
+"""Header keys for a learner's answers and results, which do not affect the initial world."""
+
+
+@dataclass(frozen=True, slots=True)
+class BranchLog:
+    """The applied inputs of a branch, oldest first, and its undone inputs in redo order."""
+
+    name: str
+    done: tuple[SessionInput, ...] = ()
+    undone: tuple[SessionInput, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class SavedState:
+    """All branches of a session, and the learner's predictions as JSON data."""
+
+    header: Mapping[str, Any]
+    current: BranchLog
+    others: tuple[BranchLog, ...] = ()
+    predictions: list[Any] = field(default_factory=list)
+
+    def dumps(self) -> str:
+        """Return the text of the session file."""
+        return format_session_file(self.build_header(), self.current.done)
+
+    def build_header(self) -> dict[str, Any]:
+        """Return the header, including the autosave data."""
+        extra: dict[str, Any] = {}
+        if self.current.undone:
+            extra["undone"] = [session_input.to_json() for session_input in self.current.undone]
+        if self.others:
+            extra["branch"] = self.current.name
+            extra["others"] = [_serialize_branch(other) for other in self.others]
+        if self.predictions:
+            extra["predictions"] = self.predictions
+        return {**self.header, AUTOSAVE_KEY: extra} if extra else dict(self.header)
+
+
+def _serialize_branch(branch: BranchLog) -> dict[str, Any]:
+    done, undone = ([session_input.to_json() for session_input in inputs] for inputs in (branch.done, branch.undone))
+    return {"name": branch.name, "done": done, "undone": undone}
+
+
+@dataclass(frozen=True, slots=True)
+class JournalContents:
+    """A parsed autosave file. `branches` maps names to (applied, undone) inputs as JSON data."""
+
+    header: Mapping[str, Any]
+    current_name: str
+    branches: Mapping[str, tuple[tuple[Any, ...], tuple[Any, ...]]] = field(default_factory=dict)
+    is_truncated: bool = False
+    predictions: tuple[Any, ...] = ()
+    checksums: tuple[Any, ...] = ()
+
+    @property
+    def done(self) -> tuple[Any, ...]:
+        """The applied inputs of the current branch."""
+        return self.branches[self.current_name][0]
+
+    @property
+    def learner_metadata(self) -> dict[str, Any]:
+        """The header entries listed in `LEARNER_KEYS`."""
+        return {name: self.header[name] for name in LEARNER_KEYS if name in self.header}
+
+    @property
+    def input_count(self) -> int:
+        """The number of inputs in all branches, including undone ones."""
+        return sum(len(done) + len(undone) for done, undone in self.branches.values())
+
+
+def drop_partial_line(text: str) -> str:
+    """Remove the last line if it is truncated."""
+    complete, newline, rest = text.rpartition("\n")
+    if not rest.strip():
+        return text
+    try:
+        json.loads(rest)
+    except (ValueError, RecursionError):
+        return complete + newline
+    return text
+
+
+def parse_journal(text: str) -> JournalContents | None:
+    """Parse an autosave file; return None if even its header is truncated. Raises SessionError."""
+    complete = drop_partial_line(text)
+    if not complete.strip():
+        return None
+    header, rows = parse_session_file(complete)
+    extra = header.get(AUTOSAVE_KEY)
+    extra = extra if isinstance(extra, dict) else {}
+    current = str(extra.get("branch", ""))
+    checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for _, data in rows)
+    branches = {current: (tuple(data for _, data in rows), _get_list(extra, "undone"))}
+    for other in _get_list(extra, "others"):
+        if isinstance(other, dict):
+            branches.setdefault(str(other.get("name", "")), (_get_list(other, "done"), _get_list(other, "undone")))
+    session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
+    return JournalContents(
+        session_header, current, branches, complete != text, _get_list(extra, "predictions"), checksums
+    )
+
+
+def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
+    value = data.get(name, [])
+    return tuple(value) if isinstance(value, list) else ()
+
+
+def has_same_start(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
+    """Return whether two headers describe the same initial world."""
+    ignored = ("lang", *LEARNER_KEYS, AUTOSAVE_KEY)
+    return {k: v for k, v in first.items() if k not in ignored} == {k: v for k, v in second.items() if k not in ignored}
+
+
+class JournalConflictError(Exception):
+    """Another process has modified the autosave file."""
+
+
+class AutosaveJournal:
+    """An autosave file. After an OSError, the next `save` rewrites it completely."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        self._header: dict[str, Any] | None = None
+        self._done: tuple[SessionInput, ...] = ()
+        self._signature: tuple[int, int] | None = None
+        """The length and checksum of the file when it was last read or written; None if there was none."""
+
+    def save(self, state: SavedState) -> None:
+        """Update the file. Raises JournalConflictError if it has changed since it was last read or written."""
+        signature = self._read_signature()
+        if signature is not None and signature != self._signature:
+            raise JournalConflictError(self.path)
+        header = state.build_header()
+        previous, self._header = self._header, None  # unknown until the file is written
+        try:
+            if signature is not None and previous == header and _starts_with(state.current.done, self._done):
+                self._append(
+                    "".join(session_input.to_line() for session_input in state.current.done[len(self._done) :]),
+                    signature,
+                )
+            else:
+                self._write(state.dumps())
+        except OSError:
+            self._signature = self._read_signature()
+            raise
+        self._header, self._done = header, state.current.done
+
+    def _append(self, text: str, signature: tuple[int, int]) -> None:
+        if text:
+            get_storage().append(self.path, text)
+            self._signature = compute_signature(text, signature)
+
+    def _write(self, text: str) -> None:
+        get_storage().write(self.path, text)
+        self._signature = compute_signature(text)
+
+    def _read_signature(self) -> tuple[int, int] | None:
+        """Return the signature of the file, or None if it does not exist."""
+        try:
+            return compute_signature(get_storage().read(self.path))
+        except FileNotFoundError:
+            return None
+
+    def read(self) -> JournalContents | None:
+        """Parse the file; return None if it is missing or empty. Raises OSError or SessionError."""
+        try:
+            text = get_storage().read(self.path)
+        except FileNotFoundError:
+            return None
+        self._signature = compute_signature(text)
+        return parse_journal(text)
+
+    def back_up(self) -> str:
+        """Copy the file to a sibling path, unless a copy exists, and return that path. The file may then be
+        overwritten.
+        """
+        text = get_storage().read(self.path)
+        self._signature = compute_signature(text)
+        for name in iter_sibling_paths(self.path, "earlier"):
+            try:
+                if get_storage().read(name) == text:
+                    return name
+            except FileNotFoundError:
+                get_storage().write(name, text)
+                return name
+        raise OSError(f"{self.path}: too many earlier sessions are saved in this folder; delete some")
+
+    def save_to_sibling(self, state: SavedState) -> AutosaveJournal:
+        """Save to an unused sibling path and return its journal. Raises OSError."""
+        for name in iter_sibling_paths(self.path, "other"):
+            journal = AutosaveJournal(name)
+            try:
+                journal.save(state)
+            except JournalConflictError:
+                continue
+            return journal
+        raise OSError(f"{self.path}: too many other sessions are saved in this folder; delete some")
+
+
+def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int, int]:
+    """Return the length and CRC-32 of a text, continuing from the signature of a `prefix`."""
+    data = text.encode("utf-8", "surrogatepass")
+    return prefix[0] + len(data), zlib.crc32(data, prefix[1])
+
+
+def iter_sibling_paths(path: str, label: str) -> Iterator[str]:
+    """Yield numbered variants of `path`."""
+    stem, dot, _ = path.rpartition(".hasim.jsonl")
+    for number in range(1, 10_000):
+        yield f"{stem}.{label}-{number}.hasim.jsonl" if dot else f"{path}.{label}-{number}"
+
+
+def _starts_with(inputs: Sequence[SessionInput], prefix: Sequence[SessionInput]) -> bool:
+    """Compare by identity, which suffices because a session never copies its inputs."""
+    return len(inputs) >= len(prefix) and all(a is b for a, b in zip(inputs, prefix, strict=False))
+
+
+__all__ = [
+    "AutosaveJournal",
+    "BranchLog",
+    "JournalConflictError",
+    "JournalContents",
+    "SavedState",
+    "SessionError",
+    "drop_partial_line",
+    "has_same_start",
+    "parse_journal",
+]

@@ -1,0 +1,93 @@
+"""Recompute the parameter digests in a CIB's status after values have been masked."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+from hasim.cib import Cib, Element
+from hasim.cib.status import HistoryEntry
+from hasim.cib.timestamp import read_timestamp
+from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.parameter_changes import device_digests, operation_parameters
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
+
+DIGESTS: Final = ("op-digest", "op-restart-digest", "op-secure-digest")
+PLACEHOLDER_DIGEST: Final = "0" * 32
+"""Replaces the digest of outdated parameters; it matches no real digest."""
+
+
+def recompute_digests(before: Cib, after: Cib) -> Cib:
+    """Update the digests in `after`, the masked copy of `before`, so that exactly the same ones match."""
+    old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
+    operations: dict[tuple[str, ...], str] = {}
+    for key, digest in _iter_operation_digests(old, new):
+        if key not in operations or digest != key[-1]:
+            operations[key] = digest
+    devices = dict(_iter_device_digests(old, new))
+
+    def renew(element: Element, node: str) -> Element:
+        node = (element.get("uname") or element.id) if element.tag == "node_state" else node
+        changes = {
+            name: operations.get((node, element.id, name, text), PLACEHOLDER_DIGEST)
+            for name, text in element.attributes.items()
+            if name in DIGESTS
+        }
+        if element.tag == "nvpair" and (element.get("name") or "").startswith("#digests-"):
+            entries = (element.get("value") or "").split(",")
+            changes["value"] = ",".join(
+                devices.get(entry, entry and f"{entry.rpartition(':')[0]}:{PLACEHOLDER_DIGEST}") for entry in entries
+            )
+        return element.with_attributes(changes).with_children(renew(child, node) for child in element.children)
+
+    return after.with_section(renew(after.status, ""))
+
+
+def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[tuple[str, ...], str]]:
+    """Yield ((node, entry id, attribute, recorded digest), new digest) for the digests that remain valid."""
+    for old_history, new_history in zip(old.histories, new.histories, strict=True):
+        for operation in old_history.operations:
+            before, after = _resolve_parameters(old_history, operation), _resolve_parameters(new_history, operation)
+            if before is None or after is None:
+                continue
+            for name, options in _list_digest_options(operation, before):
+                recorded = operation.other.get(name)
+                original, masked = (parameter_digest(values, **options) for values in (before, after))
+                if recorded is not None and original in (recorded, masked):
+                    yield (
+                        (old_history.node.name, operation.id, name, recorded),
+                        masked if original == recorded else recorded,
+                    )
+
+
+def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:
+    """Return the arguments that select the parameters of each digest."""
+    recurring = {"recurring": operation.interval_ms > 0}
+    fixed, private = (operation.other.get(name) for name in ("op-force-restart", "op-secure-params"))
+    only, without = fixed.split() if fixed is not None else None, (private or "").split()
+    fencer_only = [name for name in parameters if name.startswith("pcmk_")]
+    return [
+        ("op-digest", recurring),
+        ("op-restart-digest", {**recurring, "only": only}),
+        *(
+            ("op-secure-digest", {**timeout, "without": without + hidden})
+            for timeout in (recurring, {})
+            for hidden in ([], fencer_only)
+        ),
+    ]
+
+
+def _resolve_parameters(history: ResourceHistory, operation: HistoryEntry) -> dict[str, str] | None:
+    """Return the current parameters of an operation, or None for a removed resource."""
+    if history.resource is None or (history.resource.removed and history.resource.parent is None):
+        return None
+    return operation_parameters(history.resource, history.node, operation.operation, operation.interval_ms)
+
+
+def _iter_device_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[str, str]]:
+    """Yield (old, new) digests of the devices that unfenced each node."""
+    for old_node, new_node in zip(old.nodes, new.nodes, strict=True):
+        before, after = device_digests(old, old_node), device_digests(new, new_node)
+        for old_entries, new_entries in ((before.everything, after.everything), (before.public, after.public)):
+            yield from zip(old_entries.split(","), new_entries.split(","), strict=True)

@@ -1,0 +1,54 @@
+"""Validation of the arguments of `Session.fault`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from hasim.cluster import World
+from hasim.i18n import translate
+from hasim.linux.storage.disks import SHARED
+from hasim.replay import inputs
+from hasim.replay.errors import check_name
+from hasim.replay.inputs import FaultAction, SessionError
+
+_KEYWORDS: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),
+    **dict.fromkeys(inputs.LINK_FAULTS, ("node", "link")),
+    **dict.fromkeys(inputs.PATH_FAULTS, ("between", "link")),
+    **dict.fromkeys(inputs.REACH_FAULTS, ("node", "host")),
+    **dict.fromkeys(inputs.HOST_FAULTS, ("host",)),
+    **dict.fromkeys(inputs.DISK_FAULTS, ("node", "disk")),
+}
+
+
+def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> FaultAction:
+    """Return a validated fault; unlike a line of a session file, it cannot have extra keys."""
+    check_name("fault", kind, _KEYWORDS, lang)
+    for keyword in where:
+        check_name("keyword", keyword, _KEYWORDS[kind], lang)
+    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED, "link": (0, 1)}
+    for keyword in _KEYWORDS[kind]:
+        if keyword not in where and keyword != "link":
+            raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))
+        if keyword in where and keyword in choices:
+            check_name(keyword, where[keyword], choices[keyword], lang)
+    if where.get("link") and world.network.second is None:
+        raise SessionError(translate("session.single_link", lang))
+    if "between" not in where:
+        return FaultAction(kind, where)
+    pair = where["between"]
+    if not isinstance(pair, list | tuple) or len(pair) != 2 or pair[0] == pair[1]:
+        raise SessionError(translate("session.between", lang))
+    for node in pair:
+        check_name("node", node, world.machines, lang)
+    return FaultAction(kind, {**where, "between": list(pair)})
+
+
+def _list_hosts(world: World, kind: str) -> list[str]:
+    """Return the addresses on which a fault of this kind has an effect."""
+    hosts = set(world.network.hosts)
+    if kind in inputs.REACH_FAULTS:
+        hosts.update(world.network.addresses.values(), *(machine.addresses for machine in world.machines.values()))
+        hosts.update(host for _, host in world.network.unreachable)
+    return sorted(hosts)

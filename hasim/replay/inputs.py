@@ -1,0 +1,253 @@
+"""Session inputs and the session file format.
+
+A session file is JSON Lines: a header that describes the initial world, then one input per line. Unknown keys of
+an input are preserved as metadata, which lessons and recordings use.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from hasim.linux.shell.tty import Reply
+
+FORMAT_VERSION = 1
+AUTOSAVE_KEY = "kept"
+"""The header key for an autosave's extra state, which is dropped when a session is loaded."""
+INCOMPLETE_KEY = "incomplete"
+"""The header key for sentences on what was lost when the configuration was imported."""
+CHECKSUM_KEY = "end"
+"""The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
+JOINED_KEY = "joined"
+"""The input key that puts an input in the same undo group as the previous one."""
+CLOCK_KEY = "clock"
+"""The input key that marks a wait as recorded by `Session.tick`, which may extend it."""
+
+NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
+PATH_FAULTS = ("cut", "heal")
+LINK_FAULTS = ("unplug", "plug")
+"""Node faults that, like `PATH_FAULTS`, accept ``link`` to select the second network."""
+REACH_FAULTS = ("unreachable", "reachable")
+HOST_FAULTS = ("host-down", "host-up")
+DISK_FAULTS = ("disk-lost", "disk-found")
+
+
+class SessionError(ValueError):
+    """A session file or input is invalid. The message is one line that says what to correct."""
+
+
+@dataclass(frozen=True, slots=True)
+class RunAction:
+    """A command line to run in the login shell of a node.
+
+    `typed` has the replies that the line reads from its terminal, or is None if it runs without one.
+    """
+
+    node: str
+    line: str
+    typed: tuple[Reply, ...] | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class WriteAction:
+    """A file to create or overwrite on a node."""
+
+    node: str
+    path: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class WaitAction:
+    """A wait of a fixed simulated duration."""
+
+    seconds: float
+
+
+@dataclass(frozen=True, slots=True)
+class SettleAction:
+    """A wait until the cluster is idle, for at most 600 simulated seconds."""
+
+
+@dataclass(frozen=True, slots=True)
+class FaultAction:
+    """A fault or repair, with the keyword arguments of `Session.fault` in `where`."""
+
+    kind: str
+    where: Mapping[str, Any]
+
+
+Action = RunAction | WriteAction | WaitAction | SettleAction | FaultAction
+
+
+@dataclass(frozen=True, slots=True)
+class SessionInput:
+    """An action with its metadata and the value of `CHECKSUM_KEY`, which is empty before the first run."""
+
+    action: Action
+    metadata: Mapping[str, Any] = field(default_factory=dict)
+    checksum: str = field(default="", compare=False)
+
+    @property
+    def is_joined(self) -> bool:
+        """Whether this input is in the same undo group as the previous one."""
+        return self.metadata.get(JOINED_KEY) is True
+
+    @property
+    def is_tick(self) -> bool:
+        """Whether this input is a wait that a running clock recorded."""
+        return isinstance(self.action, WaitAction) and self.metadata.get(CLOCK_KEY) is True
+
+    def with_joined(self, joined: bool) -> SessionInput:
+        """Return a copy that continues the previous undo group or starts a new one."""
+        others = {name: value for name, value in self.metadata.items() if name != JOINED_KEY}
+        return SessionInput(self.action, others | ({JOINED_KEY: True} if joined else {}), self.checksum)
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the JSON object for a session file, without the checksum."""
+        match self.action:
+            case RunAction(at, run, typed):
+                fields: dict[str, Any] = {"at": at, "run": run} | ({} if typed is None else {"typed": list(typed)})
+            case WriteAction(at, path, text):
+                fields = {"at": at, "write": path, "text": text}
+            case WaitAction(seconds):
+                fields = {"wait": seconds}
+            case SettleAction():
+                fields = {"settle": True}
+            case FaultAction(kind, where):
+                fields = {"fault": kind, **where}
+        return fields | dict(self.metadata)
+
+    def to_line(self) -> str:
+        """Return the line for a session file."""
+        return _format_line(self.to_json() | ({CHECKSUM_KEY: self.checksum} if self.checksum else {}))
+
+
+def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
+    """Parse the JSON object of an input. Raises SessionError if it is invalid."""
+    if not isinstance(data, dict):
+        raise SessionError('an input must be an object such as {"settle": true}')
+    used, action = _parse_action(data, tuple(nodes))
+    checksum = data.get(CHECKSUM_KEY)
+    return SessionInput(
+        action,
+        {name: value for name, value in data.items() if name not in used | {CHECKSUM_KEY}},
+        checksum if isinstance(checksum, str) else "",
+    )
+
+
+def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
+    if "run" in data:
+        typed = _parse_replies(data["typed"]) if "typed" in data else None
+        return {"at", "run", "typed"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"), typed)
+    if "write" in data:
+        return {"at", "write", "text"}, WriteAction(
+            _parse_node(data, "at", nodes), _parse_text(data, "write"), _parse_text(data, "text")
+        )
+    if "wait" in data:
+        return {"wait"}, WaitAction(_parse_seconds(data["wait"]))
+    if data.get("settle") is True:
+        return {"settle"}, SettleAction()
+    if "fault" in data:
+        return _parse_fault(data, nodes)
+    raise SessionError("an input must have one of the keys run, write, wait, settle, or fault")
+
+
+def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
+    kind = data["fault"]
+    if kind in NODE_FAULTS:
+        where: dict[str, Any] = {"node": _parse_node(data, "node", nodes)}
+    elif kind in PATH_FAULTS:
+        between = data.get("between")
+        if not isinstance(between, list) or len(between) != 2 or any(node not in nodes for node in between):
+            raise SessionError(f'fault {kind!r} needs "between" with two of the nodes {", ".join(nodes)}')
+        where = {"between": list(between)}
+    elif kind in REACH_FAULTS:
+        where = {"node": _parse_node(data, "node", nodes), "host": _parse_text(data, "host")}
+    elif kind in HOST_FAULTS:
+        where = {"host": _parse_text(data, "host")}
+    elif kind in DISK_FAULTS:
+        where = {"node": _parse_node(data, "node", nodes), "disk": _parse_text(data, "disk")}
+    else:
+        known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS)
+        raise SessionError(f"unknown fault {kind!r}; choose from: {', '.join(known)}")
+    if "link" in data and kind in (*LINK_FAULTS, *PATH_FAULTS):
+        if data["link"] not in (0, 1):
+            raise SessionError(f'"link" is {data["link"]!r}, expected 0 or 1')
+        where["link"] = data["link"]
+    return {"fault", *where}, FaultAction(kind, where)
+
+
+def _parse_node(data: dict[str, Any], key: str, nodes: tuple[str, ...]) -> str:
+    name = data.get(key)
+    if name not in nodes:
+        raise SessionError(f'"{key}" is {name!r}, not one of the nodes {", ".join(nodes)}')
+    return str(name)
+
+
+def _parse_text(data: dict[str, Any], key: str) -> str:
+    value = data.get(key)
+    if not isinstance(value, str):
+        raise SessionError(f'"{key}" must be a string')
+    return _repair_surrogates(value)
+
+
+def _parse_replies(value: Any) -> tuple[Reply, ...]:
+    if not isinstance(value, list) or not all(isinstance(reply, str | dict) for reply in value):
+        raise SessionError('"typed" must be a list of lines and of edits with the keys "original" and "text"')
+    return tuple(
+        _repair_surrogates(reply)
+        if isinstance(reply, str)
+        else {key: _parse_text(reply, key) for key in ("original", "text")}
+        for reply in value
+    )
+
+
+def _repair_surrogates(text: str) -> str:
+    """Combine surrogate pairs and replace lone surrogates, which browsers send for a truncated emoji."""
+    return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
+
+
+def _parse_seconds(value: Any) -> float:
+    if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= 10_000_000:
+        raise SessionError(f'"wait" is {value!r}, expected a number of seconds from 0 to 10000000')
+    return value
+
+
+def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]]:
+    """Return the header and the unvalidated (line number, input) pairs. Raises SessionError."""
+    rows: list[tuple[int, Any]] = []
+    for number, line in enumerate(text.split("\n"), 1):
+        if not line.strip():
+            continue
+        try:
+            rows.append((number, json.loads(line)))
+        except ValueError as error:
+            raise SessionError(f"line {number} is not JSON: {error}") from None
+        except RecursionError:
+            raise SessionError(f"line {number} is nested too deeply") from None
+    if not rows or not isinstance(rows[0][1], dict) or "hasim" not in rows[0][1]:
+        raise SessionError(
+            'not a session file: the first line is not a header such as {"hasim": 1, "scenario": "tutorial"}'
+        )
+    header = rows[0][1]
+    if header["hasim"] != FORMAT_VERSION:
+        raise SessionError(
+            f"the session file has format {header['hasim']!r}, but this version of hasim reads format {FORMAT_VERSION}"
+        )
+    return header, rows[1:]
+
+
+def format_session_file(header: Mapping[str, Any], inputs: Iterable[SessionInput]) -> str:
+    """Return the text of a session file."""
+    return "".join([_format_line(header), *(session_input.to_line() for session_input in inputs)])
+
+
+def _format_line(row: Mapping[str, Any]) -> str:
+    """Serialize one line, escaping lone surrogates."""
+    text = json.dumps(dict(row), ensure_ascii=False)
+    return re.sub("[\ud800-\udfff]", lambda match: f"\\u{ord(match[0]):04x}", text) + "\n"

@@ -1,0 +1,63 @@
+"""Try inputs on a copy of a cluster, leaving the original unchanged."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any, Final
+
+from hasim.cluster import Simulation, World
+from hasim.replay.inputs import RunAction, SessionInput, SettleAction, parse_input
+from hasim.replay.steps import Step, run_step
+from hasim.session import CommandResult, Session
+
+Observer = Callable[[Simulation], bool]
+"""Called before each simulation event; returning True ends the input early. Observed machines write no logs."""
+_SETTLE: Final = SessionInput(SettleAction())
+
+
+class Sandbox:
+    """A scratch history that starts from a world. Worlds are immutable, so creating one copies nothing."""
+
+    def __init__(self, world: World, observer: Observer | None = None) -> None:
+        self.world = world
+        self.steps: list[Step] = []
+        self._observer = observer
+
+    @property
+    def inputs(self) -> tuple[SessionInput, ...]:
+        """The inputs applied so far."""
+        return tuple(step.input for step in self.steps)
+
+    def apply(self, *inputs: Mapping[str, Any]) -> bool:
+        """Apply inputs in the format of a session file. Stop and return False as soon as a command fails."""
+        for data in inputs:
+            step = self._append(parse_input(dict(data), self.world.machines), self._observer)
+            if "run" in data and step.result.exit:
+                return False
+        return True
+
+    def run(self, node: str, line: str) -> CommandResult:
+        """Run a command line on a node."""
+        return self._append(SessionInput(RunAction(node, line)), self._observer).result
+
+    def settle(self, observer: Observer | None = None) -> bool:
+        """Advance time until the cluster is idle, optionally with another observer. Return False if it stays busy."""
+        return self._append(_SETTLE, observer or self._observer).settled
+
+    def _append(self, given: SessionInput, observer: Observer | None) -> Step:
+        step = run_step(self.world, given, observer)
+        self.world = step.world
+        self.steps.append(step)
+        return step
+
+
+def simulate(session: Session, *inputs: Mapping[str, Any], settle: bool = True) -> Session:
+    """Return a fork of the session after the inputs, even if commands fail; by default, settle after each input."""
+    sandbox = Sandbox(session.world)
+    for data in inputs:
+        sandbox.apply(data)
+        if settle:
+            sandbox.settle()
+    fork = session.fork()
+    fork._steps += sandbox.steps
+    return fork

@@ -1,0 +1,81 @@
+"""Selection of the simulated agents that cannot reproduce a recorded status, and are replaced by stubs instead."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ResourceAgent, find_agent, format_agent_name
+from hasim.cluster.agents.simple import DelayAgent
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.configured_operations import operation_options
+from hasim.core.scheduler.history.digest import parameter_digest
+from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT, operation_parameters
+from hasim.core.scheduler.resource_attributes import parameters
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
+
+ESSENTIAL_PARAMETERS = {"IPaddr": "ip", "IPaddr2": "ip", "ping": "host_list"}
+"""The parameter without which a simulated agent fails, by agent type."""
+
+
+def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
+    """Return the names of agents whose model would fail where the recorded cluster shows no such failure.
+
+    This happens if the real agent was another version with other parameters or actions, or if a resource is still
+    active although its configuration was deleted.
+    """
+    resources = [leaf for leaf in cluster.leaves() if leaf.active_on or not leaf.removed]
+    instances = list_recorded_instances(cluster)
+    reloaded = {instance.resource for instance in instances if _awaits_reload(instance)}
+    names = set()
+    for resource in resources:
+        agent = find_agent(resource.agent_class, resource.provider, resource.type)
+        if agent is None or resource.agent_class == "stonith" or resource.is_remote_connection:
+            continue
+        if (
+            _lacks_parameter(resource, cluster)
+            or _lacks_action(resource, agent, reloads=resource in reloaded)
+            or _has_other_defaults(resource, agent)
+        ):
+            names.add(format_agent_name(resource.agent_class, resource.provider, resource.type))
+    # Each simulated server has a single web server, which two resources would share.
+    servers = Counter(leaf.id if leaf.unique else leaf.configured_id for leaf in resources if leaf.type == "apache")
+    return names | ({"ocf:heartbeat:apache"} if len(servers) > 1 else set())
+
+
+def _lacks_parameter(resource: Primitive, cluster: WorkingSet) -> bool:
+    name = ESSENTIAL_PARAMETERS.get(resource.type)
+    return name is not None and not any(
+        name in operation_parameters(resource, node, "start", 0) for node in cluster.nodes
+    )
+
+
+def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -> bool:
+    needed = {
+        "promote": resource.top.promotable or (resource.parent is not None and resource.parent.promotable),
+        "migrate_to": is_true(resource.meta.get("allow-migrate")),
+        "reload": reloads,
+    }
+    return any(is_needed and action not in agent.actions() for action, is_needed in needed.items())
+
+
+def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
+    """Return whether Delay would time out with its default delays, which differ between releases."""
+    if not isinstance(agent, DelayAgent):
+        return False
+    for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
+        timeout = parse_duration(operation_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT
+        if name not in parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
+            return True
+    return False
+
+
+def _awaits_reload(instance: RecordedInstance) -> bool:
+    """Return whether the recorded agent supports reloading and its parameters have changed since the start."""
+    starts = [entry for entry in instance.operations if "op-force-restart" in entry.other and not entry.interval_ms]
+    if not starts or not instance.is_active:
+        return False
+    digest = parameter_digest(operation_parameters(instance.resource, instance.node, "start", 0))
+    return starts[-1].other.get("op-digest") != digest

@@ -1,0 +1,61 @@
+"""The ``bare`` scenario: servers with Apache but no cluster software."""
+
+from __future__ import annotations
+
+from hasim.cluster.daemons.daemon_state import NodeDaemonStates
+from hasim.cluster.sbd.disk import STORAGES, create_shared_disks
+from hasim.cluster.world import World
+from hasim.linux.machine import Machine
+from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
+from hasim.linux.storage.layout import create_storage, prepare_disks
+from hasim.linux.storage.mount_table import with_device
+from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+
+
+def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
+    """Return one machine per node."""
+    network = options.network
+    hosts = options.addresses | dict(network.hardware_names)
+    machines = {}
+    for name, address in options.addresses.items():
+        second = options.second_addresses.get(name, "")
+        machine = create_bare_server(
+            name,
+            address,
+            options.dialect,
+            hosts=hosts,
+            os=options.os,
+            gateway=network.gateway,
+            interface=network.interface,
+            prefix=network.prefix,
+            second=second,
+            second_interface=network.second_interface or SECOND_INTERFACE,
+            second_prefix=network.second_prefix,
+            now=options.start,
+        )
+        for path in STORAGES:
+            machine = with_device(machine, path)
+        machines[name] = prepare_disks(machine, options.system_vg, options.start)
+    return machines
+
+
+def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: int = 0) -> World:
+    """Return a world with these machines. `time` is in milliseconds since the session start."""
+    return World(
+        start=options.start,
+        timezone=options.timezone,
+        dialect=options.dialect,
+        nodes=options.nodes,
+        network=options.network.build_network(options.second_addresses),
+        machines=machines,
+        stacks={name: NodeDaemonStates() for name in options.nodes},
+        time=time,
+        storage=create_storage(machines.values(), options.system_vg),
+        disks=create_shared_disks(),
+    )
+
+
+@register_scenario("bare")
+def build_bare(options: ScenarioOptions) -> World:
+    """Build the ``bare`` scenario."""
+    return build_world(options, build_machines(options))

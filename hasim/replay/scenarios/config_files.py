@@ -1,0 +1,155 @@
+"""Configuration files and the tutorial's cluster configuration, as the scenarios install them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from ipaddress import IPv4Network
+
+from hasim.cib import Dialect
+from hasim.cluster.corosync.conf import derive_node_id
+from hasim.replay.scenarios.sbd import SbdSetup
+
+SERVER_STATUS = """\
+ExtendedStatus On
+
+<Location /server-status>
+SetHandler server-status
+
+Order Deny,Allow
+Deny from all
+Allow from 127.0.0.1
+</Location>
+"""
+
+_LOGGING = """\
+logging {
+        fileline: off
+        to_stderr: no
+        to_logfile: yes
+        logfile: /var/log/cluster/corosync.log
+        to_syslog: %s
+        debug: off
+        timestamp: on
+        logger_subsys {
+                subsys: QUORUM
+                debug: off
+        }
+}
+"""
+
+_TOTEM_MULTICAST = """\
+totem {
+        version: 2
+
+        token: 1000
+        crypto_cipher: none
+        crypto_hash: none
+
+        interface {
+                ringnumber: 0
+                bindnetaddr: %s
+                mcastaddr: 239.255.1.1
+                mcastport: 5405
+                ttl: 1
+        }
+}
+"""
+
+_TOTEM_NODELIST = """\
+totem {
+        version: 2
+%s        transport: udp
+        token: 1000
+        crypto_cipher: none
+        crypto_hash: none
+}
+"""
+
+
+CLUSTER_NAME = "debian"
+"""The cluster's name in a new corosync.conf of the dialects 2.1 and 3.0."""
+
+
+_SECOND_RING = """\
+        interface {
+                ringnumber: 1
+                bindnetaddr: %s
+                mcastaddr: 239.255.2.1
+                mcastport: 5407
+                ttl: 1
+        }
+}
+"""
+
+
+def format_corosync_conf(
+    dialect: Dialect,
+    addresses: Mapping[str, str],
+    cluster_name: str = CLUSTER_NAME,
+    second: Mapping[str, str] | None = None,
+    prefix: int = 24,
+    *,
+    for_pcs: bool = False,
+) -> str:
+    """Return a corosync.conf. For Corosync 2 it uses multicast, and names the cluster and its nodes only `for_pcs`.
+
+    An empty `cluster_name` is omitted. `second` has the addresses for a second ring or link.
+    """
+    nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
+    nodelist = f"nodelist {{\n{nodes}}}\n"
+    name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
+    if dialect.has_corosync_2:
+        totem = _TOTEM_MULTICAST % _get_network_address(addresses, prefix)
+        if second:
+            totem = totem.replace("        token:", "        rrp_mode: passive\n        token:", 1)
+            totem = totem.removesuffix("}\n") + _SECOND_RING % _get_network_address(second, prefix)
+        if for_pcs:
+            totem = totem.replace("        token:", f"{name_line}        token:", 1) + f"\n{nodelist}"
+        return "\n".join((totem, _LOGGING % "yes", _format_quorum(len(addresses))))
+    system = "system {\n        move_to_root_cgroup: no\n}\n"
+    totem = _TOTEM_NODELIST % name_line
+    if second:
+        totem = totem.replace("transport: udp", "transport: knet")
+    return "\n".join((totem, nodelist, _LOGGING % "no", _format_quorum(len(addresses)), system))
+
+
+def format_default_conf(
+    dialect: Dialect, links: Sequence[Mapping[str, str]], cluster_name: str, sbd: SbdSetup | None, prefix: int = 24
+) -> str:
+    """Return the corosync.conf of an imported cluster that has none: the release's default timeouts apply."""
+    text = format_corosync_conf(dialect, links[0], cluster_name, links[1], prefix).replace("        token: 1000\n", "")
+    if sbd is not None and sbd.needs_tie_breaker(len(links[0])):
+        text = text.replace("        two_node: 1\n", "")
+        text = text.replace("expected_votes:", "auto_tie_breaker: 1\n        expected_votes:")
+    return text
+
+
+def _get_network_address(addresses: Mapping[str, str], prefix: int) -> str:
+    return str(IPv4Network((next(iter(addresses.values())), prefix), strict=False).network_address)
+
+
+def _format_node(name: str, address: str, second: str) -> str:
+    lines = [f"name: {name}", f"nodeid: {derive_node_id(address)}", f"ring0_addr: {address}"]
+    lines += [f"ring1_addr: {second}"] if second else []
+    return "        node {\n" + "".join(f"                {line}\n" for line in lines) + "        }\n"
+
+
+def _format_quorum(count: int) -> str:
+    """Return the quorum section for this number of nodes."""
+    two_node = "        two_node: 1\n" if count == 2 else ""
+    return f"quorum {{\n        provider: corosync_votequorum\n        expected_votes: {count}\n{two_node}}}\n"
+
+
+TUTORIAL_CONFIG = """\
+property no-quorum-policy=ignore stonith-enabled=false
+rsc_defaults resource-stickiness=INFINITY migration-threshold=3
+primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 nic=ens33 cidr_netmask=24 op monitor interval=10s
+primitive httpd ocf:heartbeat:apache \\
+    params configfile="/etc/httpd/conf/httpd.conf" statusurl="http://127.0.0.1/server-status" op monitor interval=10s
+group web vip httpd
+primitive ping ocf:pacemaker:ping \\
+    params name=default_ping_set host_list=192.168.0.1 multiplier=1000 dampen=5s op monitor interval=10s
+clone clone_ping ping
+location web_location web rule -inf: not_defined default_ping_set or default_ping_set lt 1000
+"""
+"""The tutorial's configuration, which is committed in one step."""

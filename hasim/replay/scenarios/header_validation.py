@@ -1,0 +1,254 @@
+"""Validation of session headers, and the scenario registry."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from typing import Any
+
+from hasim.cib import Cib, CibError, Dialect
+from hasim.cib.timestamp import read_timestamp
+from hasim.cluster.corosync.conf import ConfError, CorosyncConf
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.remote.router_node import is_remote
+from hasim.cluster.status.http_client import start_client
+from hasim.cluster.world import World
+from hasim.core.scheduler.remote import is_connection
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.i18n import LANGUAGES, translate
+from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
+from hasim.linux.time_formats import get_timezone
+from hasim.replay.errors import check_name
+from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
+from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf
+from hasim.replay.scenarios.host_requirements import find_addresses, read_cluster_name
+from hasim.replay.scenarios.sbd import SbdSetup, infer_sbd_setup, validate_sbd_variables
+from hasim.replay.scenarios.site_network import SiteNetwork, is_host_name, parse_site_network
+
+DEFAULT_START = "2026-05-03T09:00:00"
+DEFAULT_ZONE = "UTC"
+DEFAULT_NODES = ("node1", "node2")
+MAX_NODES = 16
+FIRST_YEAR, LAST_YEAR = 1971, 2200
+NON_MEMBER_TYPES = ("remote", "ping")
+"""Types of nodes that are not members of the cluster."""
+
+
+@dataclass(frozen=True, slots=True)
+class ScenarioOptions:
+    """A validated session header. `start` is in epoch seconds; `remotes` are machines for Pacemaker Remote."""
+
+    scenario: str
+    dialect: Dialect
+    start: int
+    timezone: str
+    network: SiteNetwork
+    cib: Cib | None = None
+    configure: str = ""
+    cluster_name: str = CLUSTER_NAME
+    remotes: tuple[str, ...] = ()
+    links: int = 1
+    """The number of networks between the machines, 1 or 2."""
+    corosync_conf: str = ""
+    """The corosync.conf of the members; empty for that of the tutorial."""
+    sbd: SbdSetup | None = None
+    """The SBD setup of an imported cluster that uses SBD."""
+    os: OsProfile = DEFAULT_PROFILE
+    system_vg: str = ""
+    """The name of the volume group on each machine's system disk; empty if it was not given."""
+
+    @property
+    def addresses(self) -> dict[str, str]:
+        """The addresses of all machines, without prefix lengths."""
+        return dict(self.network.addresses)
+
+    @property
+    def second_addresses(self) -> dict[str, str]:
+        """The members' addresses on the second network, if there is one."""
+        names = self.members if self.links > 1 else ()
+        return {name: self.network.get_second_address(self.addresses[name]) for name in names}
+
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """The names of all machines."""
+        return tuple(self.addresses)
+
+    @property
+    def members(self) -> dict[str, str]:
+        """The addresses of the machines that run Corosync."""
+        return {name: address for name, address in self.addresses.items() if name not in self.remotes}
+
+
+ScenarioBuilder = Callable[[ScenarioOptions], World]
+_builders: dict[str, ScenarioBuilder] = {}
+
+
+def register_scenario(name: str) -> Callable[[ScenarioBuilder], ScenarioBuilder]:
+    """Return a decorator that registers a scenario builder."""
+
+    def register(builder: ScenarioBuilder) -> ScenarioBuilder:
+        _builders[name] = builder
+        return builder
+
+    return register
+
+
+def build_initial_world(header: Mapping[str, Any]) -> World:
+    """Build the world that a header describes. Raises ValueError or CibError."""
+    options = parse_header(header)
+    return start_client(_builders[options.scenario](options))
+
+
+def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:
+    """Validate a header and apply the defaults."""
+    name = _parse_text(header, "scenario", "tutorial")
+    lang = _parse_text(header, "lang", "en")
+    check_name("language", lang, LANGUAGES, "en")
+    check_name("scenario", name, sorted(_builders), lang)
+    profile = _parse_profile(header, lang)
+    dialect = Dialect.parse(str(header.get("dialect") or profile.dialect))
+    timezone = _parse_text(header, "timezone", DEFAULT_ZONE)
+    cib = Cib.parse(_parse_text(header, "cib", "")) if header.get("cib") else None
+    recorded = _read_recorded_time(cib) if cib is not None and name == "own" else DEFAULT_START
+    start = _parse_start(_parse_text(header, "start", recorded), timezone)
+    nodes = header.get("nodes")
+    reserved = find_addresses(cib) if cib is not None and name == "own" else frozenset()
+    conf = _read_corosync_conf(header, name, dialect)
+    reserved |= {conf.device.host} if conf is not None and conf.device is not None else set()
+    configured_remotes = list_remote_nodes(cib) if cib is not None and name == "own" else ()
+    remotes = tuple(dict.fromkeys((*_parse_names(header.get("remotes") or (), "remotes"), *configured_remotes)))
+    members = list_members(cib) if nodes is None and cib is not None else nodes
+    names = _validate_names(_parse_names(DEFAULT_NODES if members is None else members, "nodes"), remotes, lang)
+    network = parse_site_network(header, names, profile.interface, reserved)
+    has_second = bool(network.second_interface or network.second_addresses)
+    links = header.get("links", 2 if has_second else 1 if conf is None else conf.links)
+    if links not in (1, 2):
+        raise ValueError(f"links must be 1 or 2, the number of networks between the machines, not {links!r}")
+    configure = _parse_text(header, "configure", "")
+    options = ScenarioOptions(name, dialect, start, timezone, network, cib, configure, remotes=remotes, links=links)
+    options = replace(options, os=profile, system_vg=_parse_system_vg(header, lang))
+    if cib is None or name != "own":
+        return options
+    variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
+    sbd = infer_sbd_setup(cib, variables, None if conf is None else conf.device)
+    options = replace(options, cluster_name=read_cluster_name(cib), sbd=sbd)
+    return replace(options, corosync_conf=_build_corosync_conf(options, cib, conf))
+
+
+def _parse_profile(header: Mapping[str, Any], lang: str) -> OsProfile:
+    if header.get("os") is None:
+        return DEFAULT_PROFILE
+    check_name("os", header["os"], PROFILES, lang)
+    return PROFILES[header["os"]]
+
+
+def _parse_system_vg(header: Mapping[str, Any], lang: str) -> str:
+    name = _parse_text(header, "system_vg", "")
+    if name and not re.fullmatch(r"\w[\w.+-]*", name.replace("{node}", "node"), re.ASCII):
+        raise ValueError(translate("environment.system_vg", lang, value=name))
+    return name
+
+
+def _read_corosync_conf(header: Mapping[str, Any], scenario: str, dialect: Dialect) -> CorosyncConf | None:
+    text = _parse_text(header, "corosync_conf", "")
+    if scenario != "own" and (text or header.get("sbd") is not None):
+        raise ValueError('corosync_conf and sbd apply only to the scenario "own"')
+    try:
+        return read_imported_conf(text, dialect) if text else None
+    except ConfError as error:
+        raise ValueError(f"corosync_conf is invalid: {error}") from None
+
+
+def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf | None) -> str:
+    """Return the corosync.conf of an imported cluster: its own, or one with the defaults."""
+    links = options.members, options.second_addresses
+    if conf is None:
+        return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)
+    sbd, device = options.sbd, None if options.dialect.has_early_daemons else conf.device
+    if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
+        raise CibError(
+            f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "
+            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
+        )
+    if conf.links > options.links:
+        raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")
+    try:
+        return adapt_conf(conf, options.dialect, links, cib)
+    except ConfError as error:
+        raise ValueError(f"corosync_conf is invalid: {error}") from None
+
+
+def validate_nodes(nodes: object) -> tuple[str, ...]:
+    """Return the node names as a tuple. Raises ValueError unless they are a list of distinct host names."""
+    return _validate_names(_parse_names(nodes, "nodes"), ())
+
+
+def list_members(cib: Cib) -> list[str] | None:
+    """Return the names of the configured cluster nodes, or None if there are none."""
+    names = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in NON_MEMBER_TYPES]
+    return names or None
+
+
+def list_remote_nodes(cib: Cib) -> tuple[str, ...]:
+    """Return the names of the Pacemaker Remote nodes that are configured, or were deleted but are still connected."""
+    names = [primitive.id for primitive in list_primitives(cib) if is_connection(primitive)]
+    if any(is_remote(state) and state.get("uname") not in names for state in cib.status.all("node_state")):
+        nodes = unpack_cluster(cib, read_timestamp(cib)).nodes
+        names += [node.name for node in nodes if node.is_remote and not node.is_guest and node.online]
+    return tuple(dict.fromkeys(names))
+
+
+def _parse_text(header: Mapping[str, Any], name: str, default: str) -> str:
+    value = header.get(name)
+    if value is None:
+        return default
+    if not isinstance(value, str):
+        raise ValueError(f"{name} must be a string, not {value!r}")
+    if not is_encodable(value):
+        raise ValueError(f"{name} contains an unpaired Unicode surrogate")
+    return value
+
+
+def _read_recorded_time(cib: Cib) -> str:
+    """Return the time of the recorded status in ISO format, or the default start if it is out of range."""
+    recorded = datetime.fromtimestamp(read_timestamp(cib), UTC)
+    return recorded.isoformat() if FIRST_YEAR <= recorded.year < LAST_YEAR else DEFAULT_START
+
+
+def _parse_start(text: str, timezone: str) -> int:
+    try:
+        start = datetime.fromisoformat(text)
+    except ValueError:
+        raise ValueError(f"start is not an ISO 8601 time: {text!r}") from None
+    if start.tzinfo is None:
+        start = start.replace(tzinfo=get_timezone(timezone))
+    get_timezone(timezone)
+    if not FIRST_YEAR <= start.year < LAST_YEAR:
+        raise ValueError(f"start must be a time from {FIRST_YEAR} to {LAST_YEAR - 1}: {text!r}")
+    return int(start.timestamp())
+
+
+def _parse_names(value: object, key: str) -> tuple[str, ...]:
+    if isinstance(value, str) or not isinstance(value, Sequence):
+        raise ValueError(f"{key} must be a list of names")
+    return tuple(str(name) for name in value)
+
+
+def _validate_names(members: tuple[str, ...], remotes: tuple[str, ...], lang: str = "en") -> tuple[str, ...]:
+    names = (*members, *remotes)
+    if not members or len(names) > MAX_NODES:
+        raise ValueError(translate("environment.node_count", lang, limit=MAX_NODES))
+    if any(not is_host_name(name) for name in names) or len(set(names)) != len(names):
+        raise ValueError(translate("environment.node_names", lang, names=", ".join(map(repr, names))))
+    return names
+
+
+def is_encodable(text: str) -> bool:
+    """Return whether a text is free of lone surrogates."""
+    try:
+        text.encode()
+    except UnicodeEncodeError:
+        return False
+    return True

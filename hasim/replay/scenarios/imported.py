@@ -1,0 +1,179 @@
+"""The ``own`` scenario: servers built to fit an imported configuration.
+
+The servers get the configured node names, an interface for each virtual IP address, the packages that provide the
+agents, and the systemd units and init scripts used as resources. Agents that cannot be simulated are replaced by
+stubs.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from ipaddress import IPv4Address, IPv4Network
+
+from hasim.cib import Cib
+from hasim.cluster.daemons.daemon_state import NodeDaemonStates
+from hasim.cluster.support.unsupported import get_agent_path
+from hasim.cluster.world import World
+from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
+from hasim.linux.network.reachability import is_address
+from hasim.linux.packages.agent_files import render_program
+from hasim.linux.packages.base_image import install
+from hasim.linux.packages.catalog import get_catalog
+from hasim.linux.services.systemd import reload_unit_files
+from hasim.linux.services.unitfile import VENDOR, normalize_unit_name
+from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
+from hasim.replay.scenarios.recorded_status import unpack_recorded_status
+from hasim.replay.scenarios.restore_status import find_recorded_dc, restore_status
+from hasim.replay.scenarios.running_cluster import apply_initial_config, start_cluster
+
+UNIT_TEXT = "[Unit]\nDescription={name} (a stand-in that does nothing)\n\n[Service]\nType=simple\nExecStart={program}\n"
+SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
+PROGRAM_TEXT = "#!/bin/sh\n# a stand-in: runs on and does nothing\n"
+
+
+@register_scenario("own")
+def build_imported(options: ScenarioOptions) -> World:
+    """Run the header's CIB on suitable servers, resuming from its status if it has one."""
+    if options.cib is None:
+        raise ValueError('the scenario "own" needs a "cib"')
+    requirements, status = HostRequirements(options.cib), unpack_recorded_status(options.cib, options.start)
+    world = start_cluster(options, find_recorded_dc(status) if status is not None else "", options.sbd)
+    reserved = set(find_addresses(options.cib)) | set(options.addresses.values())
+    machines = {
+        name: _set_pacemaker_release(_meet_requirements(machine, requirements, reserved, options.start), options.cib)
+        for name, machine in world.machines.items()
+    }
+    machines = _configure_remote_addresses(machines, requirements, options.start)
+    stacks = {
+        name: _set_remote_port(stack, requirements.connections.get(name, ("", ""))[1])
+        for name, stack in world.stacks.items()
+    }
+    network = replace(world.network, hosts=world.network.hosts | requirements.hosts)
+    provisioned = replace(
+        world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
+    )
+    return (
+        apply_initial_config(provisioned, options, "")
+        if status is None
+        else restore_status(provisioned, options.cib, status)
+    )
+
+
+def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
+    """Set the installed Pacemaker version to the CIB's ``dc-version``, or else to the dialect."""
+    pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
+    dc_version = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "dc-version"), "")
+    match = re.match(r"\d+\.\d+\.\d+", dc_version)
+    release = match[0] if match is not None else str(machine.dialect)
+    packages = {
+        name: re.sub(r"^[\d.]+", release, version) if name.startswith("pacemaker") else version
+        for name, version in machine.packages.items()
+    }
+    return replace(machine, packages=packages)
+
+
+def _meet_requirements(machine: Machine, requirements: HostRequirements, reserved: set[str], now: float) -> Machine:
+    machine = _install_agents(machine, requirements, now)
+    for agent in sorted(requirements.stub_agents):
+        match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
+        path = get_agent_path("ocf", match[1], match[2]) if match is not None else None
+        if path is not None and machine.find_file(path) is None:
+            machine = machine.with_file(path, render_program(path), now=now, mode=0o755)
+    for name in requirements.list_service_names("systemd", "service"):
+        machine = _add_unit(machine, name, now)
+    for name in requirements.list_service_names("lsb"):
+        machine = machine.with_file(f"/etc/init.d/{name}", SCRIPT_TEXT, now=now, mode=0o755)
+    for address in requirements.virtual_ips:
+        machine = _ensure_interface(machine, address, reserved)
+    return reload_unit_files(machine)
+
+
+def _configure_remote_addresses(
+    machines: dict[str, Machine], requirements: HostRequirements, now: float
+) -> dict[str, Machine]:
+    """Give each remote node the address and port that its connection resource expects."""
+    for name, (server, port) in requirements.connections.items():
+        machine = machines[name]
+        if is_address(server) and server not in machine.addresses:
+            nic = machine.interfaces[-1].name
+            machine = machine.with_address(nic, InterfaceAddress(server, DEFAULT_PREFIX, permanent=True))
+        if port:
+            machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={port}\n", now=now)
+        machines[name] = machine
+        if server and not is_address(server) and server != name:
+            hosts_line = f"{machine.addresses[0]} {server}\n"
+            # The line comes first because a former cluster node may have the same name.
+            machines = {
+                node: host.with_file("/etc/hosts", hosts_line + host.files.read("/etc/hosts"), now=now)
+                for node, host in machines.items()
+            }
+    return machines
+
+
+def _set_remote_port(stack: NodeDaemonStates, port: str) -> NodeDaemonStates:
+    """Make pacemaker-remoted listen on a custom port."""
+    if stack.remoted is None or not port.isdecimal():
+        return stack
+    return replace(stack, remoted=replace(stack.remoted, port=int(port)))
+
+
+def _install_agents(machine: Machine, requirements: HostRequirements, now: float) -> Machine:
+    """Install the packages that provide missing agents, such as DRBD's."""
+    files = {
+        get_agent_path(*(primitive.get(name) or "" for name in ("class", "provider", "type")))
+        for primitive in requirements.primitives
+    }
+    missing = {path for path in files if path and machine.find_file(path) is None}
+    packages = [
+        package.name for package in get_catalog(machine.dialect, machine.os) if missing.intersection(package.programs)
+    ]
+    return install(machine, sorted(set(packages)), now) if packages else machine
+
+
+def _add_unit(machine: Machine, name: str, now: float) -> Machine:
+    """Add a stub systemd unit unless the unit exists."""
+    unit = normalize_unit_name(name)
+    if machine.find_file(f"{VENDOR}/{unit}") is not None:
+        return machine
+    program = f"/usr/sbin/{unit.removesuffix('.service').partition('@')[0]}"
+    if machine.find_file(program) is None:
+        machine = machine.with_file(program, PROGRAM_TEXT, now=now, mode=0o755)
+    return machine.with_file(f"{VENDOR}/{unit}", UNIT_TEXT.format(name=name, program=program), now=now)
+
+
+def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:
+    """Add an interface that can hold a virtual IP address unless one exists."""
+    if virtual_ip.nic:
+        if machine.find_interface(virtual_ip.nic) is None:
+            return _add_interface(machine, virtual_ip.nic, ())
+        return machine
+    if any(virtual_ip.ip in network for network in _list_networks(machine)):
+        return machine
+    network = virtual_ip.network
+    if network.prefixlen > 29:  # too small for the servers' own addresses
+        network = IPv4Network(f"{virtual_ip.ip}/24", strict=False)
+    host_address = _find_free_address(network, reserved)
+    reserved.add(host_address)
+    address = InterfaceAddress(host_address, network.prefixlen, str(network.broadcast_address), permanent=True)
+    return _add_interface(machine, f"ens{33 + len(machine.interfaces) - 1}", (address,))
+
+
+def _list_networks(machine: Machine) -> Iterable[IPv4Network]:
+    addresses = (address for interface in machine.interfaces for address in interface.addresses if address.permanent)
+    return [IPv4Network(f"{address.ip}/{address.prefix}", strict=False) for address in addresses]
+
+
+def _find_free_address(network: IPv4Network, reserved: set[str]) -> str:
+    """Return the highest unreserved host address of a network."""
+    number = int(network.broadcast_address) - 1
+    while str(IPv4Address(number)) in reserved:
+        number -= 1
+    return str(IPv4Address(number))
+
+
+def _add_interface(machine: Machine, name: str, addresses: tuple[InterfaceAddress, ...]) -> Machine:
+    mac = f"52:55:{len(machine.interfaces):02x}:" + ":".join(machine.interfaces[-1].mac.split(":")[3:])
+    return replace(machine, interfaces=(*machine.interfaces, NetworkInterface(name, mac, addresses)))

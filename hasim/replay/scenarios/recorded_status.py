@@ -1,0 +1,154 @@
+"""Reading of the resource instances and node attributes that the status section of a CIB records."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from hasim.cib import Cib, Element
+from hasim.cib.status import HistoryEntry
+from hasim.cluster.agents import NOT_RUNNING
+from hasim.cluster.daemons.daemon_state import OperationRequest
+from hasim.cluster.daemons.executor import MISSING
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.history.parameter_changes import operation_parameters
+from hasim.core.scheduler.history.sorting import PENDING
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
+
+DAEMON_ATTRIBUTES = ("#feature-set",)
+"""Transient attributes that the daemons of the simulated cluster set themselves."""
+_NUMBERED_SCORE = re.compile(r"master-(.+):\d+")
+
+
+def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
+    """Unpack a CIB, in which pending starts and promotions count as successful; return None if no node was online."""
+    if not cib.status.children:
+        return None
+    cluster = unpack_cluster(cib.with_section(cib.status.with_children(map(_complete, cib.status.children))), now)
+    return cluster if any(node.online for node in cluster.nodes) else None
+
+
+def _complete(element: Element) -> Element:
+    """Record success for the pending starts and promotions in a ``node_state``, as the scheduler assumes."""
+    if element.tag in ("node_state", "lrm", "lrm_resources"):
+        return element.with_children(map(_complete, element.children))
+    if element.tag != "lrm_resource":
+        return element
+    calls = [int(text) for entry in element.children if (text := entry.get("call-id") or "").isdecimal()]
+    success = {"op-status": "0", "rc-code": "0", "call-id": str(max(calls, default=0) + 1)}
+    return element.with_children(
+        entry.with_attributes({**success, "transition-magic": f"0:0;{entry.get('transition-key')}"})
+        if entry.get("op-status") == str(PENDING) and entry.get("operation") in ("start", "promote")
+        else entry
+        for entry in element.children
+    )
+
+
+def is_shutting_down(cluster: WorkingSet) -> bool:
+    """Return whether all online cluster nodes are shutting down. This is not resumed, as no cluster would be left."""
+    return all(node.shutting_down for node in cluster.nodes if node.online and not node.is_remote)
+
+
+def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
+    """Return one instance for each operation history."""
+    return [RecordedInstance(item, item.resource) for item in cluster.histories if item.resource is not None]
+
+
+def find_agentless_resources(instances: list[RecordedInstance]) -> set[str]:
+    """Return the resources whose agent was missing on every node. The simulated servers have all agents."""
+    found = {item.resource.configured_id for item in instances if all(op.status != MISSING for op in item.operations)}
+    return {instance.resource.configured_id for instance in instances} - found
+
+
+def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]:
+    """Return the transient attributes with which a node resumes.
+
+    Old releases numbered the promotion scores of anonymous clones (``master-db:1``). The restored histories have no
+    instance numbers, so the score that applied on the node is stored without one.
+    """
+    values = {name: value for name, value in node.transient.items() if name not in DAEMON_ATTRIBUTES}
+    if is_shutting_down(cluster):
+        values.pop("shutdown", None)
+    numbered = [match for name in node.attributes if (match := _NUMBERED_SCORE.fullmatch(name))]
+    if not numbered:
+        return values
+    anonymous = {leaf.configured_id for leaf in cluster.leaves() if not leaf.unique}
+    instances = [instance for instance in list_recorded_instances(cluster) if instance.node is node]
+    recorded = {item.name: item.history.element.id for item in sorted(instances, key=lambda item: item.is_active)}
+    for match in (match for match in numbered if match[1] in anonymous):
+        values.pop(match[0], None)
+        if recorded.get(match[1]) == match[0].removeprefix("master-"):
+            values[f"master-{match[1]}"] = node.attributes[match[0]]
+        elif match[1] not in recorded:
+            values.setdefault(f"master-{match[1]}", node.attributes[match[0]])
+    return values
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedInstance:
+    """A resource with its operation history on one node."""
+
+    history: ResourceHistory
+    resource: Primitive
+
+    @property
+    def node(self) -> Node:
+        return self.history.node
+
+    @property
+    def name(self) -> str:
+        """The name in executor requests, which the instances of an anonymous clone share."""
+        return self.resource.id if self.resource.unique else self.resource.configured_id
+
+    @property
+    def operations(self) -> list[HistoryEntry]:
+        """The completed operations, oldest first. Pending ones are omitted because no result will arrive."""
+        return [operation for operation in self.history.sorted_operations if operation.status != PENDING]
+
+    @property
+    def is_active(self) -> bool:
+        """Whether the history shows the resource as running."""
+        last = self.history.sorted_operations[-1] if self.history.sorted_operations else None
+        if last is None or self.node not in self.resource.active_on:
+            return False
+        if last.operation == "monitor":
+            return last.rc != NOT_RUNNING
+        return last.operation != "start" or (last.status, last.rc) == (0, 0)
+
+    @property
+    def is_connection(self) -> bool:
+        """Whether the resource is the connection to a remote or guest node."""
+        return self.resource.is_remote_connection
+
+    @property
+    def is_promoted(self) -> bool:
+        return self.is_active and self.resource.role is Role.PROMOTED
+
+    @property
+    def failures(self) -> list[HistoryEntry]:
+        """The operations that failed; a probe that found the resource active or stopped is not one."""
+        return [
+            operation
+            for operation in self.operations
+            if (operation.status != 0 or operation.rc != max(operation.expected_rc, 0))
+            and not (operation.operation == "monitor" and not operation.interval_ms and operation.rc in (0, 7, 8))
+        ]
+
+    def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
+        """Build the executor request that the cluster would send for an operation."""
+        resource = self.resource
+        values = operation_parameters(resource, self.node, operation, interval)
+        meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
+        meta |= {
+            f"CRM_meta_{name.replace('-', '_')}": text
+            for name, text in resource.meta.items()
+            if name.startswith("remote-")
+        }
+        parameters = {name: text for name, text in values.items() if name not in meta}
+        names = resource.agent_class, resource.provider, resource.type
+        timeout = int(meta.get("CRM_meta_timeout", "0"))
+        target = 8 if self.is_promoted and interval else 0
+        return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)

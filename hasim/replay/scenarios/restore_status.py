@@ -1,0 +1,322 @@
+"""Restoration of a running cluster from the status section of a CIB.
+
+The resources are first started on a cluster with an empty configuration. The configuration and the operation
+histories are then installed atomically, after which the scheduler takes over.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from hasim.cib import Cib, Element
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.agents import ActionPending, AgentCall, find_agent
+from hasim.cluster.agents.ocf import OK, PROMOTED
+from hasim.cluster.corosync.totem import set_expected_votes
+from hasim.cluster.daemons import executor, status_edits
+from hasim.cluster.daemons.cibstore import get_cib
+from hasim.cluster.daemons.controller import find_dc
+from hasim.cluster.daemons.daemon_state import (
+    TransientAttribute,
+    get_controller,
+    set_controller,
+    set_corosync,
+    update_stack,
+)
+from hasim.cluster.remote.router_node import find_router_node, is_remote
+from hasim.cluster.settle import settle
+from hasim.cluster.world import ImportedFailure, ImportedStatus, Simulation, World
+from hasim.core.node import Node
+from hasim.core.scheduler.history.sorting import PENDING, find_active_recurring
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.linux.power import power_off, shut_down
+from hasim.linux.services import systemd
+from hasim.replay.scenarios.recorded_status import (
+    DAEMON_ATTRIBUTES,
+    RecordedInstance,
+    find_agentless_resources,
+    list_recorded_instances,
+    read_transient_attributes,
+)
+from hasim.replay.scenarios.running_cluster import adopt_config, commit_config, find_first_online
+
+START_DEADLINE_MS = -60_000
+"""The simulation time after which agents that are still starting are abandoned."""
+LOSS_MARGIN_MS = 20
+"""The delay between the detection of a lost node and the session start."""
+
+
+def find_recorded_dc(cluster: WorkingSet) -> str:
+    """Return the name of the recorded DC, or "" if it was not online."""
+    return next((node.name for node in cluster.nodes if node.id == cluster.dc_uuid and node.online), "")
+
+
+def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
+    """Return `world` in the state recorded in `cib`, of which `cluster` is the unpacked form."""
+    sim = Simulation(world)
+    instances = list_recorded_instances(cluster)
+    agentless = find_agentless_resources(instances)
+    instances = [
+        instance
+        for instance in instances
+        if (instance.node.name in sim.nodes or instance.node.is_guest)
+        and instance.resource.configured_id not in agentless
+    ]
+    nodes = [node for node in cluster.nodes if node.name in sim.nodes]
+    lost = [node.name for node in nodes if _is_lost(cib, node)]
+    for node in nodes:
+        # A remote node is offline whenever its connection is stopped, which says nothing about the machine.
+        if not node.online and not node.is_remote and node.name not in lost:
+            shut_down(sim, node.name, again=False)
+        elif node.pending and not node.running and not node.unclean and not node.is_dc:
+            systemd.stop(sim, node.name, "pacemaker.service")
+    settle(sim)
+    for instance in instances:
+        _restore_ping_losses(sim, instance)
+    _run_operations(
+        sim, "stop", [instance for instance in instances if not instance.is_active]
+    )  # including services that started at boot
+    active = [instance for instance in instances if instance.is_active]
+    _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
+    _run_operations(
+        sim, "start", [instance for instance in active if instance.is_connection]
+    )  # a guest boots with the resource that launches it
+    _run_operations(sim, "start", [instance for instance in active if instance.node.is_guest])
+    _run_operations(sim, "promote", [instance for instance in instances if instance.is_promoted])
+    settle(sim)
+    _restore_lost_nodes(sim, lost)
+    sim.run_until(0)
+    _restore_quorum(sim, cib)
+    sim.imported_status = ImportedStatus(
+        dict(_find_persistent_failures(instances)),
+        _read_promotion_scores(cluster, instances),
+        {(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
+    )
+    _restore_daemon_state(sim, cib, cluster, instances)
+    for node in nodes:
+        if node.online and read_transient_attributes(cluster, node).get("shutdown", "0") not in ("", "0"):
+            if node.is_remote:  # The cluster reconnects at once, so the daemon is assumed to come back.
+                systemd.restart(sim, node.name, "pacemaker_remote.service")
+            else:
+                systemd.stop(sim, node.name, "pacemaker.service")
+    sim.records.clear()
+    return sim.freeze()
+
+
+def _is_lost(cib: Cib, node: Node) -> bool:
+    """Return whether a node has to be fenced because it, or its controller, stopped responding."""
+    if not node.unclean:
+        return False
+    if node.is_remote:
+        host = node.connection.current_node if node.connection is not None else None
+        return (
+            not node.online and node.connection is not None and node.connection.failed and not (host and host.unclean)
+        )
+    state = status_edits.find_node_state(cib.status, node.id)
+    return not node.online or (state is not None and state.get("crmd") in (None, "offline", "0"))
+
+
+def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
+    """Make enough ping targets unreachable to reproduce the node's ping attribute."""
+    request = instance.build_request("monitor")
+    if not instance.is_active or (request.provider, request.type) != ("pacemaker", "ping"):
+        return
+    value = instance.node.attributes.get(request.parameters.get("name", "pingd"), "")
+    multiplier = request.parameters.get("multiplier", "1")
+    hosts = [host for host in request.parameters.get("host_list", "").split() if host in sim.network.hosts]
+    if value.isdecimal() and multiplier.isdecimal() and int(multiplier):
+        for host in hosts[int(value) // int(multiplier) :]:
+            sim.network = sim.network.block_address(instance.node.name, host)
+
+
+def _run_operations(sim: Simulation, operation: str, instances: list[RecordedInstance]) -> None:
+    """Run an operation on all instances concurrently, bypassing the cluster."""
+    reachable = [
+        instance
+        for instance in instances
+        if (machine := sim.machines.get(instance.node.name)) is not None and machine.on
+    ]
+    calls = [
+        AgentCall(sim, instance.node.name, instance.build_request(operation), begun=sim.time) for instance in reachable
+    ]
+    while calls and sim.time < START_DEADLINE_MS:
+        waiting, pause = [], 0
+        for call in calls:
+            names = call.request.agent_class, call.request.provider, call.request.type
+            agent = find_agent(*names, sim.stub_agents)
+            outcome = agent.execute(call) if agent is not None else None
+            if isinstance(outcome, ActionPending):
+                waiting.append(call.resume(outcome))
+                pause = max(pause, outcome.after)
+        calls = waiting
+        sim.wait(pause)
+
+
+def _restore_lost_nodes(sim: Simulation, names: list[str]) -> None:
+    """Power nodes off so that their loss is detected just before the session starts."""
+    if not names:
+        return
+    trial = Simulation(sim.freeze())
+    sim.run_until(-_power_off_and_wait(trial, names) - LOSS_MARGIN_MS)
+    _power_off_and_wait(sim, names)
+
+
+def _power_off_and_wait(sim: Simulation, names: list[str]) -> int:
+    """Power nodes off and return the milliseconds until the cluster records the loss."""
+    start = sim.time
+    for name in names:
+        power_off(sim, name)
+    while any(_is_member(sim, name) for name in names) and sim.time < 0 and sim.step():
+        pass
+    return sim.time - start
+
+
+def _is_member(sim: Simulation, name: str) -> bool:
+    states = get_cib(sim, find_first_online(sim)).status.all("node_state")
+    return any(state.get("uname") == name and state.get("join") == "member" for state in states)
+
+
+def _restore_quorum(sim: Simulation, cib: Cib) -> None:
+    """Force the recorded quorum state, which may have depended on votes that are not simulated."""
+    corosync, recorded = sim.stacks[find_first_online(sim)].corosync, cib.root.get("have-quorum")
+    if corosync is not None and recorded is not None and corosync.quorate != is_true(recorded):
+        for name in corosync.members:
+            set_corosync(sim, name, waiting=not is_true(recorded))  # wait_for_all withholds quorum
+        set_expected_votes(sim, corosync.members, corosync.total if is_true(recorded) else 2 * corosync.total + 1)
+
+
+def _find_persistent_failures(
+    instances: list[RecordedInstance],
+) -> Iterator[tuple[tuple[str, str, str], ImportedFailure]]:
+    """Yield the operations that failed and have not succeeded since; they will fail again."""
+    for instance in instances:
+        for operation in instance.failures:
+            reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
+            if not operation.interval_ms and not reached.get(operation.operation, False):
+                outcome = ImportedFailure(
+                    operation.rc, operation.status, operation.exit_reason, max(operation.exec_ms, 0)
+                )
+                yield (instance.node.name, instance.name, operation.operation), outcome
+
+
+def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance]) -> dict[str, dict[str, str]]:
+    """Return the promotion scores by resource and node; "" for an active instance without one."""
+    promotable = {
+        leaf.id if leaf.unique else leaf.configured_id: leaf.meta.get("container-attribute-target", "").lower()
+        for leaf in cluster.leaves()
+        if leaf.top.promotable or (leaf.parent is not None and leaf.parent.promotable)
+    }
+    values = {node: {**node.permanent, **read_transient_attributes(cluster, node)} for node in cluster.nodes}
+    active = {(instance.name, instance.node) for instance in instances if instance.is_active}
+    scores: dict[str, dict[str, str]] = {}
+    for name, target in promotable.items():
+        for node in cluster.nodes:
+            host = node.launcher.current_node if target == "host" and node.launcher is not None else None
+            score = values[host or node].get(f"master-{name}", "")
+            if (name, node) in active or (score and target != "host"):
+                scores.setdefault(name, {})[node.name] = score
+    return scores
+
+
+def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instances: list[RecordedInstance]) -> None:
+    """Install the configuration and the state of the controllers, executors and attribute daemons."""
+    first = find_first_online(sim)
+    dc = find_dc(sim, first)
+    recorded = {node.name: read_transient_attributes(cluster, node) for node in cluster.nodes}
+    attributes = _merge_attributes(sim, recorded)
+    merged = adopt_config(sim, cib)
+    section = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
+    for name in dict.fromkeys((*sim.machines, *recorded)):  # A guest that has crashed has no machine.
+        local = [instance for instance in instances if instance.node.name == name]
+        histories = {
+            instance.name: _rename_history(instance)
+            for instance in sorted(local, key=lambda instance: instance.is_active)
+        }
+        is_up = has_controller(sim, name)
+        section, state = _find_node_state(section, cib, name)
+        if is_up:
+            _resume_operations(sim, name, local)
+        if is_up and find_router_node(sim, name) == name:
+            set_controller(sim, name, history=histories)
+            daemon = sim.stacks[name].attributes
+            if daemon is not None:
+                update_stack(sim, name, attributes=replace(daemon, attributes=attributes))
+        if state is not None:
+            section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
+            section = status_edits.put_section(section, state.id, "transient_attributes", None)
+            values = (
+                {key: known.values.get(name) for key, known in attributes.items()} if is_up else recorded.get(name, {})
+            )
+            for attribute, value in values.items():
+                section = status_edits.put_attribute(section, state.id, attribute, value)
+    # The order of the node states breaks ties in the scheduler.
+    order = {state.get("uname"): position for position, state in enumerate(cib.status.all("node_state"))}
+    section = section.with_children(sorted(section.children, key=lambda item: order.get(item.get("uname"), len(order))))
+    assert dc
+    commit_config(sim, merged.with_section(section))
+    sim.wake_dormant()
+
+
+def has_controller(sim: Simulation, node: str) -> bool:
+    """Return whether a controller manages the node's resources."""
+    host = find_router_node(sim, node)
+    return bool(host) and sim.stacks[host].controller is not None
+
+
+def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
+    """Return the status section and a node's state, adding the recorded state of a lost remote node."""
+    current = [state for state in section.all("node_state") if state.get("uname") == name]
+    if current:
+        return section, current[0]
+    recorded = [state for state in cib.status.all("node_state") if state.get("uname") == name and is_remote(state)]
+    return (section.with_child(recorded[0].with_children(())), recorded[0]) if recorded else (section, None)
+
+
+def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInstance]) -> None:
+    """Resume the recurring operations and continue the recorded call ids."""
+    calls = [operation.call_id for instance in instances for operation in instance.operations]
+    daemon = sim.stacks[node].executor
+    if daemon is not None:
+        update_stack(sim, node, executor=replace(daemon, next_call=max([daemon.next_call - 1, *calls]) + 1))
+    for instance in instances:
+        history, operations = instance.history, instance.operations
+        if instance.node not in instance.resource.active_on:
+            continue
+        for operation in find_active_recurring(history.sorted_operations, history.start_index, history.stop_index):
+            last = [entry for entry in operations if entry.operation_key == operation.operation_key][-1]
+            target, rc = max(operation.expected_rc, 0), last.rc
+            if rc == target and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
+                target = rc = PROMOTED if instance.is_promoted else OK
+            key = f"0:-1:{target}:{get_controller(sim, find_router_node(sim, node)).uuid}"
+            request = instance.build_request(operation.operation, operation.interval_ms, key, operation.call_id)
+            executor.resume_recurring(sim, node, replace(request, target=target), rc, last.status)
+
+
+def _rename_history(instance: RecordedInstance) -> Element:
+    """Return the history under the resource's executor name, without pending operations."""
+    old, element = instance.history.element.id, instance.history.element
+    entries = []
+    for entry in element.all("lrm_rsc_op"):
+        if entry.get("op-status") == str(PENDING):
+            continue
+        names = {attribute: entry.get(attribute) or "" for attribute in ("id", "operation_key")}
+        changes = {
+            attribute: instance.name + text.removeprefix(old)
+            for attribute, text in names.items()
+            if text.startswith(old)
+        }
+        entries.append(entry.with_attributes(changes))
+    return element.with_attributes({"id": instance.name}).with_children(entries)
+
+
+def _merge_attributes(sim: Simulation, recorded: dict[str, dict[str, str]]) -> dict[str, TransientAttribute]:
+    """Combine the daemons' own attributes with the recorded attributes of running nodes."""
+    daemon = sim.stacks[find_first_online(sim)].attributes
+    current = dict(daemon.attributes) if daemon is not None else {}
+    merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}
+    for node in (name for name in sim.machines if has_controller(sim, name)):
+        for name, value in recorded.get(node, {}).items():
+            attribute = merged.get(name, TransientAttribute(current.get(name, TransientAttribute()).delay))
+            merged[name] = replace(attribute, values={**attribute.values, node: value})
+    return merged

@@ -1,0 +1,214 @@
+"""The ``two-servers`` and ``tutorial`` scenarios: a running cluster without and with resources."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import lru_cache
+
+from hasim.cib import Cib, CibError, Element
+from hasim.cib.ids import find_invalid_ids
+from hasim.cluster.agents import import_all as every_agent
+from hasim.cluster.corosync.conf import AUTHKEY, read_conf
+from hasim.cluster.daemons.cibstore import get_cib, update_configuration
+from hasim.cluster.daemons.controller import announce_action_limit, find_dc, list_controllers
+from hasim.cluster.daemons.election import put_property
+from hasim.cluster.settle import settle
+from hasim.cluster.status.records import OperationResultRecord, TransitionEndRecord, TransitionRecord
+from hasim.cluster.support.unsupported import reject_unsupported
+from hasim.cluster.world import Simulation, World
+from hasim.linux.machine import Machine
+from hasim.linux.network.state import GATEWAY
+from hasim.linux.os_profile import DEFAULT_PROFILE
+from hasim.linux.packages.base_image import boot_machine, install
+from hasim.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
+from hasim.linux.power import without_power
+from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
+from hasim.replay.scenarios.bare_servers import build_machines, build_world
+from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
+from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+from hasim.replay.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.load import load
+
+assert every_agent
+
+ENABLED_UNITS = ("corosync", "pacemaker")
+REMOTE_PACKAGES = (REPOSITORY_PACKAGE, "pacemaker-remote", "crmsh", PCS)
+FIREWALL_LINK = "/etc/systemd/system/multi-user.target.wants/firewalld.service"
+AUTH_KEY = "the cluster and its Pacemaker Remote nodes have this key in common\n"
+DC_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure")
+WARM_UP_MS = 600_000
+"""How long the daemons have been running when the session starts."""
+
+
+def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
+    """Install and enable the cluster software, and configure Corosync and Apache."""
+    if machine.is_active("firewalld.service"):
+        machine = boot_machine(without_power(machine.without_file(FIREWALL_LINK)))
+    is_remote = machine.name in options.remotes
+    machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
+    machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
+    if not is_remote:
+        conf = options.corosync_conf or format_corosync_conf(
+            options.dialect,
+            options.members,
+            options.cluster_name,
+            options.second_addresses,
+            options.network.prefix,
+            for_pcs=bool(machine.os.name),
+        )
+        if read_conf(conf, options.dialect).encrypted:
+            machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
+        machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
+    if machine.os.is_stock:
+        machine = install(machine, ("httpd",), options.start)
+    apache = machine.os.apache
+    if machine.os.family == "rhel":  # The other families' packages come with both settings.
+        machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=options.start)
+        machine = machine.append_to_file(apache.config, "PidFile /var/run/httpd/httpd.pid\n", now=options.start)
+    page = f"<html><body>{machine.name}</body></html>\n"
+    machine = machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)
+    files = machine.files
+    for unit in ("pacemaker_remote",) if is_remote else ENABLED_UNITS:
+        link = f"/etc/systemd/system/multi-user.target.wants/{unit}.service"
+        if files.find(link, follow=False) is None:
+            files = files.link(link, f"/usr/lib/systemd/system/{unit}.service")
+    return reload_unit_files(replace(machine, files=files))
+
+
+@register_scenario("two-servers")
+def build_two_servers(options: ScenarioOptions) -> World:
+    """Build a running cluster whose first node is the DC."""
+    return apply_initial_config(start_cluster(options), options, "")
+
+
+@register_scenario("tutorial")
+def build_tutorial(options: ScenarioOptions) -> World:
+    """Build a running cluster with the tutorial's configuration, adapted to the OS and the network."""
+    network = options.network
+    values = {
+        DEFAULT_PROFILE.apache.config: options.os.apache.config,
+        f"={VIRTUAL_ADDRESS} ": f"={network.find_virtual_address()} ",
+        f"nic={DEFAULT_PROFILE.interface} cidr_netmask=24": f"nic={network.interface} cidr_netmask={network.prefix}",
+        f"host_list={GATEWAY} ": f"host_list={network.gateway} ",
+    }
+    config = TUTORIAL_CONFIG
+    for default, value in values.items():
+        config = config.replace(default, value)
+    return apply_initial_config(start_cluster(options), options, config)
+
+
+def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None = None) -> World:
+    """Return a cached world with running daemons. `dc` is started first so that it wins the election."""
+    return _start_cluster_cached(replace(options, scenario="", cib=None, configure="", sbd=None), dc, sbd)
+
+
+@lru_cache(maxsize=8)
+def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | None) -> World:
+    dialect, start_time, conf = options.dialect, options.start, options.corosync_conf
+    machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
+    world = replace(build_world(options, machines, -WARM_UP_MS), has_implicit_pcsd=True)
+    if conf and (device := read_conf(conf, dialect).device) is not None:
+        world = replace(world, network=replace(world.network, hosts=world.network.hosts | {device.host}))
+    if sbd is not None:
+        with_sbd = {name: reload_unit_files(enable_sbd(machines[name], sbd, start_time)) for name in options.members}
+        world = replace(world, machines={**machines, **with_sbd}, disks={**world.disks, **sbd.build_disks()})
+    sim = Simulation(world)
+    for name in options.remotes:
+        start(sim, name, "pacemaker_remote.service")
+        finish_jobs(sim, name, ("pacemaker_remote.service",))
+    for name in sorted(options.members, key=lambda node: node != dc):
+        start(sim, name, "pacemaker.service")
+        finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))
+        if name == dc:
+            sim.wait(1000)  # the longest-running controller wins the election, measured in whole seconds
+    settle(sim)
+    if conf and sim.stacks[find_first_online(sim)].cib is None:
+        raise CibError("Pacemaker does not start with these Corosync and SBD settings; check them on a real node")
+    if sbd is not None:
+        for name in options.members:
+            sim.machines[name] = set_start_delay(sim.machines[name], sbd, start_time)
+    return sim.freeze()
+
+
+def apply_initial_config(world: World, options: ScenarioOptions, default: str) -> World:
+    """Commit the header's configuration, or else `default`, and let the cluster settle."""
+    sim = Simulation(world)
+    if options.cib is not None:
+        commit_config(sim, adopt_config(sim, options.cib))
+    text = options.configure or ("" if options.cib is not None else default)
+    if text:
+        commit_config(sim, _load_crm_text(sim, text))
+    settle(sim)
+    sim.run_until(0)
+    transitions = tuple(
+        record
+        for record in sim.records
+        if isinstance(record, TransitionRecord | TransitionEndRecord)
+        or (isinstance(record, OperationResultRecord) and record.failed)
+    )
+    sim.records.clear()
+    return sim.freeze(setup_transitions=transitions)
+
+
+def find_first_online(sim: Simulation) -> str:
+    """Return the first node with a running CIB manager, or else the first node."""
+    return next((name for name in sim.nodes if sim.stacks[name].cib is not None), sim.nodes[0])
+
+
+def commit_config(sim: Simulation, cib: Cib) -> None:
+    """Commit a configuration. Raises ValueError, CibError or Unsupported."""
+    first = find_first_online(sim)
+    if sim.stacks[first].cib is None or not find_dc(sim, first):
+        raise ValueError("the cluster for this scenario failed to start")
+    for element in find_invalid_ids(cib.configuration):
+        raise CibError(
+            f"<{element.tag}> has the invalid ID {element.id!r}: use only letters, digits, '.', '-', and '_'"
+        )
+    reject_unsupported(cib, sim.machines[first], sim.stub_agents)
+    update_configuration(sim, first, cib, "cibadmin", "root", rejoin=False)  # A restored status is current.
+    for node in list_controllers(sim, first):  # as if the cluster had started with this configuration
+        announce_action_limit(sim, node)
+
+
+def adopt_config(sim: Simulation, imported: Cib) -> Cib:
+    """Return the current CIB with the configuration of another, preserving the current node ids."""
+    current = get_cib(sim, find_first_online(sim))
+    ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
+    known = {node.get("uname") for node in imported.nodes.all("node")}
+    nodes = [child.with_attributes({"id": ids.get(child.get("uname"), child.id)}) for child in imported.nodes.children]
+    nodes += [node for node in current.nodes.all("node") if node.get("uname") not in known]
+    renumbered = {old.id: new.id for old, new in zip(imported.nodes.children, nodes, strict=False) if old.id != new.id}
+    configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
+    if any(element.get("attribute") == "#id" for element in configuration.walk()):
+        configuration = _renumber_rules(configuration, renumbered)
+    merged = current.with_section(configuration)
+    if imported.root.get("validate-with") == "none":  # The tools would reject what no schema allows.
+        merged = merged.with_root_attributes({"validate-with": "none"})
+    return _copy_dc_properties(merged, current)
+
+
+def _renumber_rules(element: Element, ids: dict[str, str]) -> Element:
+    """Replace the node ids that rule expressions test."""
+    if element.tag == "expression" and element.get("attribute") == "#id":
+        value = element.get("value")
+        return element.with_attributes({"value": ids.get(value or "", value)})
+    return element.with_children(_renumber_rules(child, ids) for child in element.children)
+
+
+def _copy_dc_properties(merged: Cib, current: Cib) -> Cib:
+    """Copy the properties that the DC maintains from the current CIB."""
+    config = merged.crm_config
+    for block in current.crm_config.all("cluster_property_set"):
+        for pair in block.all("nvpair"):
+            if pair.get("name") in DC_PROPERTIES:
+                config = put_property(config, pair.get("name") or "", pair.get("value") or "")
+    return merged.with_section(config)
+
+
+def _load_crm_text(sim: Simulation, text: str) -> Cib:
+    draft = DraftCib(get_cib(sim, sim.nodes[0]))
+    if not load(draft, text):
+        raise CibError("; ".join(message.text for message in draft.messages) or "the configuration cannot be read")
+    return draft.cib

@@ -1,0 +1,115 @@
+"""SBD setup for the servers of an imported configuration."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+
+from hasim.cib import Cib, Element
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.corosync.conf import DeviceConf
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
+from hasim.cluster.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
+from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
+from hasim.linux.kernel_modules import AT_BOOT, with_modules
+from hasim.linux.machine import Machine
+from hasim.linux.services.unitfile import list_enablement_links, read_unit
+from hasim.linux.storage.mount_table import with_device
+
+SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
+"""The fence agents that write messages to shared disks."""
+DEFAULT_DISK = next(iter(STORAGES))
+"""The disk for a fence device that names none and so relies on /etc/sysconfig/sbd."""
+SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
+"""The variables of /etc/sysconfig/sbd that an imported cluster can set."""
+
+
+@dataclass(frozen=True, slots=True)
+class SbdSetup:
+    """The SBD disks, which are empty for watchdog-only SBD, the watchdog timeout in seconds, and other variables."""
+
+    disks: tuple[str, ...] = ()
+    timeout: int = DEFAULT_WATCHDOG
+    variables: tuple[tuple[str, str], ...] = ()
+
+    def needs_tie_breaker(self, nodes: int) -> bool:
+        """Return whether Corosync needs ``auto_tie_breaker`` for one half to survive an even split."""
+        return not self.disks and nodes % 2 == 0
+
+    def build_disks(self) -> dict[str, SbdDisk]:
+        """Return the initialized disks, each on its own storage host."""
+        uuid = "0badcafe-5bd0-4d15-8000-00000000000"
+        pairs = zip(self.disks, STORAGES.values(), strict=False)
+        return {path: SbdDisk(host, f"{uuid}{number}", SbdTimeouts()) for number, (path, host) in enumerate(pairs)}
+
+
+def validate_sbd_variables(variables: object) -> dict[str, str]:
+    """Return the ``sbd`` option of a session. Raises ValueError unless it maps `SBD_VARIABLES` to plain values."""
+    if not isinstance(variables, Mapping) or not all(
+        name in SBD_VARIABLES and re.fullmatch(r"[\w/.:;@+=-]*", str(value)) for name, value in variables.items()
+    ):
+        raise ValueError(f"sbd must map some of {', '.join(SBD_VARIABLES)} to their values, not {variables!r}")
+    return {name: str(value) for name, value in variables.items()}
+
+
+def infer_sbd_setup(
+    cib: Cib, variables: Mapping[str, str] | None = None, device: DeviceConf | None = None
+) -> SbdSetup | None:
+    """Return the SBD setup, or None if the cluster does not use SBD.
+
+    `variables` are those of /etc/sysconfig/sbd. If they are unknown, the configuration and the quorum
+    `device` imply them.
+    """
+    fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
+    devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
+    if variables is not None:
+        others = dict(variables)
+        disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
+        seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
+        return SbdSetup(disks[: len(STORAGES)], seconds or DEFAULT_WATCHDOG, tuple(others.items()))
+    paths = dict.fromkeys(path for item in devices for path in _list_disk_paths(item) if path.startswith("/"))
+    if devices:
+        return SbdSetup(tuple(paths)[: len(STORAGES)] or (DEFAULT_DISK,))
+    timeout = read_configured_timeout(cib)
+    least = 0 if device is None else -(-device.sync_timeout // 1000)  # sbd distrusts a slower quorum device.
+    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG, least))
+    if timeout.startswith("-"):
+        return default
+    if seconds := parse_duration(timeout) // 1000:
+        return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2), min(least, seconds)))
+    options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
+    needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
+    return default if needs_watchdog and is_true(options.get("have-watchdog")) else None
+
+
+def _list_disk_paths(device: Element) -> list[str]:
+    pairs = (pair for block in device.all("instance_attributes") for pair in block.all("nvpair"))
+    texts = (pair.get("value") or "" for pair in pairs if pair.get("name") in ("sbd_device", "devices"))
+    return [path for text in texts for path in parse_devices(text.replace(",", ";"))]
+
+
+def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
+    """Add the watchdog and the disks to a machine, and configure and enable sbd."""
+    machine = machine.with_file(f"{AT_BOOT}/watchdog.conf", "softdog\n", now=now)
+    machine = with_modules(machine, machine.modules | {"softdog"}, now)
+    for path in sbd.disks:
+        machine = with_device(machine, path)
+    settings = f'SBD_DEVICE="{";".join(sbd.disks)}"\nSBD_WATCHDOG_TIMEOUT={sbd.timeout}\n'
+    settings += "".join(f'{name}="{value}"\n' for name, value in sbd.variables if name != "SBD_DELAY_START")
+    machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
+    files = machine.files
+    unit = read_unit(files, "sbd.service")
+    for link in list_enablement_links(unit) if unit is not None else ():
+        folder = link.rpartition("/")[0]
+        files = files if files.is_dir(folder) else files.mkdir(folder, parents=True)
+        files = files.link(link, "/usr/lib/systemd/system/sbd.service", now=now)
+    return replace(machine, files=files)
+
+
+def set_start_delay(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
+    """Set SBD_DELAY_START on a machine whose sbd is already running, so that only later boots wait."""
+    delay = dict(sbd.variables).get("SBD_DELAY_START")
+    return machine if delay is None else machine.append_to_file(PATH, f"SBD_DELAY_START={delay}\n", now=now)

@@ -1,0 +1,230 @@
+"""The network of a session: the addresses of its machines, gateway and fencing hardware."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+from itertools import chain
+from typing import Any, Final
+
+from hasim.cluster.fencing.hardware import get_bmc_address
+from hasim.cluster.sbd.disk import STORAGES
+from hasim.i18n import translate
+from hasim.linux.network.reachability import is_address
+from hasim.linux.network.state import GATEWAY, HYPERVISOR, POWER_SWITCH, Network
+from hasim.linux.packages.base_image import SECOND_INTERFACE
+
+FIRST_HOST: Final = 201
+VIRTUAL_ADDRESS: Final = "192.168.0.203"
+"""The tutorial's virtual IP address, which is never assigned to a machine."""
+QNETD_ADDRESS: Final = "192.168.0.252"
+"""A host outside the cluster that runs corosync-qnetd."""
+DEFAULT_PREFIX: Final = 24
+
+
+@dataclass(frozen=True, slots=True)
+class SiteNetwork:
+    """The validated network settings of a session header. Pairs of machine name and address keep it hashable."""
+
+    addresses: tuple[tuple[str, str], ...]
+    bmcs: tuple[tuple[str, str], ...]
+    interface: str
+    prefix: int = DEFAULT_PREFIX
+    gateway: str = GATEWAY
+    power_switch: str = POWER_SWITCH
+    hypervisor: str = HYPERVISOR
+    hardware_names: tuple[tuple[str, str], ...] = ()
+    """The host names of fencing hardware, with their addresses."""
+    second_interface: str = ""
+    """The interface of the second link, if the header names it."""
+    second_addresses: tuple[IPv4Interface, ...] = ()
+    """The machines' addresses on the second link, if the header has them."""
+
+    @property
+    def second_prefix(self) -> int:
+        """The prefix length of the second network."""
+        return self.second_addresses[0].network.prefixlen if self.second_addresses else self.prefix
+
+    @property
+    def subnet(self) -> IPv4Network:
+        """The subnet of the machines."""
+        return IPv4Interface(f"{self.addresses[0][1]}/{self.prefix}").network
+
+    def get_second_address(self, address: str) -> str:
+        """Return a machine's address in the second network, which by default is the following subnet."""
+        if self.second_addresses:
+            return str(self.second_addresses[[own for _, own in self.addresses].index(address)].ip)
+        return str(IPv4Address((int(IPv4Address(address)) + self.subnet.num_addresses) % 2**32))
+
+    def find_virtual_address(self) -> str:
+        """Return an unused address in the subnet: the lessons' one if possible, or else the highest."""
+        taken = {*dict(self.addresses).values(), *self.build_network({}).hosts}
+        subnet = self.subnet
+        candidates = chain([IPv4Address(VIRTUAL_ADDRESS)], (subnet[-n] for n in range(2, subnet.num_addresses)))
+        address = next((str(each) for each in candidates if each in subnet and str(each) not in taken), None)
+        if address is None:
+            raise ValueError(f"the subnet {subnet} has no address left for the web server; use a shorter prefix")
+        return address
+
+    def build_network(self, second_addresses: Mapping[str, str]) -> Network:
+        """Return the network without faults."""
+        addresses, bmcs = dict(self.addresses), dict(self.bmcs)
+        hosts = {self.gateway, self.power_switch, self.hypervisor, QNETD_ADDRESS, *bmcs.values(), *STORAGES.values()}
+        name = self.second_interface or SECOND_INTERFACE
+        second = Network(dict(second_addresses), interface=name, prefix=self.second_prefix)
+        return Network(
+            addresses,
+            hosts=frozenset(hosts - set(addresses.values())),
+            interface=self.interface,
+            prefix=self.prefix,
+            second=second if second_addresses else None,
+            gateway=self.gateway,
+            power_switch=self.power_switch,
+            hypervisor=self.hypervisor,
+            bmcs=bmcs,
+        )
+
+
+def is_host_name(name: str) -> bool:
+    """Return whether a name is valid for a simulated machine."""
+    return re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.-]*", name) is not None
+
+
+def parse_site_network(
+    header: Mapping[str, Any], names: Sequence[str], interface: str, reserved: Iterable[str] = ()
+) -> SiteNetwork:
+    """Read ``addresses``, ``interface`` and ``power_switch`` from a session header.
+
+    Parameters
+    ----------
+    header : mapping
+        The session header.
+    names : sequence of str
+        The names of all machines.
+    interface : str
+        The default interface name.
+    reserved : iterable of str, optional
+        Addresses that are not assigned to a machine by default.
+
+    Raises
+    ------
+    ValueError
+        If a value is invalid, or two hosts would have the same address.
+
+    Examples
+    --------
+    >>> parse_site_network({"addresses": ["10.0.0.51/24"]}, ["a"], "eth0").gateway
+    '10.0.0.1'
+    """
+    lang = header.get("lang") or "en"
+    interface, second_interface = _parse_interfaces(header.get("interface"), interface, lang)
+    defaults = _list_default_addresses(len(names), reserved)
+    given = defaults if header.get("addresses") is None else header["addresses"]
+    second: list[IPv4Interface] = []
+    if isinstance(given, list | tuple) and len(given) == 2 * len(names):
+        given, second = given[: len(names)], _parse_addresses(given[len(names) :], names, lang)
+    machines = _parse_addresses(given, names, lang)
+    if second and second[0].network.overlaps(machines[0].network):
+        raise ValueError(translate("environment.second_subnet", lang))
+    if (second or second_interface) and header.get("links") == 1:
+        raise ValueError(translate("environment.one_link", lang))
+    if (second or header.get("links", 1) != 1 or second_interface) and interface == (
+        second_interface or SECOND_INTERFACE
+    ):
+        raise ValueError(translate("environment.second_interface", lang, value=interface))
+    addresses = [str(machine.ip) for machine in machines]
+    devices = _parse_power_switch(header.get("power_switch"), len(names), lang)
+    taken = {*addresses, *STORAGES.values()}
+    for device in devices:
+        if device in taken or device in names:
+            raise ValueError(translate("environment.power_switch_taken", lang, value=device))
+        taken.add(device)
+    subnet = machines[0].network
+    gateway = next((str(host) for host in subnet.hosts() if str(host) not in taken), None)
+    if gateway is None:
+        raise ValueError(translate("environment.gateway", lang, value=subnet))
+    taken.add(gateway)
+    hardware_names = []
+
+    def assign(device: str, default: str) -> str:
+        if is_address(device):
+            return device
+        spare = (f"192.168.0.{number}" for number in range(150, 200))
+        address = next(candidate for candidate in chain([default], spare) if candidate not in taken)
+        taken.add(address)
+        if device:
+            hardware_names.append((device, address))
+        return address
+
+    shared = devices[0] if isinstance(header.get("power_switch"), str) else ""
+    own = devices if devices and not shared else [""] * len(names)
+    power_switch = assign(shared, POWER_SWITCH)
+    bmcs = [assign(device, get_bmc_address(default)) for device, default in zip(own, defaults, strict=True)]
+    return SiteNetwork(
+        addresses=tuple(zip(names, addresses, strict=True)),
+        bmcs=tuple(zip(names, bmcs, strict=True)),
+        interface=interface,
+        prefix=subnet.prefixlen,
+        gateway=gateway,
+        power_switch=power_switch,
+        hypervisor=power_switch if shared else assign("", HYPERVISOR),
+        hardware_names=tuple(hardware_names),
+        second_interface=second_interface,
+        second_addresses=tuple(second),
+    )
+
+
+def _parse_interfaces(given: object, default: str, lang: str) -> tuple[str, str]:
+    """Return the interface names of both links; the second is empty unless it is given."""
+    names = [default] if given is None else re.split(r",\s*", given) if isinstance(given, str) else given
+    if not isinstance(names, list | tuple) or len(names) not in (1, 2):
+        raise ValueError(translate("environment.interface", lang, value=given))
+    for name in names:
+        if not isinstance(name, str) or not re.fullmatch(r"\w[\w.-]{0,14}", name, re.ASCII) or name == "lo":
+            raise ValueError(translate("environment.interface", lang, value=name))
+    return names[0], "".join(names[1:])
+
+
+def _list_default_addresses(count: int, reserved: Iterable[str]) -> list[str]:
+    excluded = {VIRTUAL_ADDRESS, *reserved}
+    hosts = (f"192.168.0.{number}" for number in range(FIRST_HOST, 255))
+    return [address for address in hosts if address not in excluded][:count]
+
+
+def _parse_addresses(given: object, names: Sequence[str], lang: str) -> list[IPv4Interface]:
+    if isinstance(given, str) or not isinstance(given, Sequence) or len(given) != len(names):
+        raise ValueError(translate("environment.count", lang, names=", ".join(names)))
+    machines = [_parse_address(text, lang) for text in given]
+    if len({machine.ip for machine in machines}) < len(machines):
+        raise ValueError(translate("environment.duplicate", lang))
+    if len({machine.network for machine in machines}) > 1:
+        raise ValueError(translate("environment.subnets", lang))
+    return machines
+
+
+def _parse_address(text: object, lang: str) -> IPv4Interface:
+    try:
+        machine = IPv4Interface(str(text) if "/" in str(text) else f"{text}/{DEFAULT_PREFIX}")
+    except ValueError:
+        raise ValueError(translate("environment.address", lang, value=text)) from None
+    special = machine.ip.is_loopback or machine.ip.is_multicast or machine.ip.is_reserved
+    if special or machine.ip in (machine.network.network_address, machine.network.broadcast_address):
+        raise ValueError(translate("environment.address", lang, value=text))
+    if str(machine.ip) in STORAGES.values():
+        raise ValueError(translate("environment.storage", lang, value=machine.ip))
+    return machine
+
+
+def _parse_power_switch(given: object, count: int, lang: str) -> list[str]:
+    """Return the addresses or host names of the fencing hardware: none, one that is shared, or one per machine."""
+    if given is None:
+        return []
+    if not isinstance(given, str) and (not isinstance(given, Sequence) or len(given) != count):
+        raise ValueError(translate("environment.power_switch", lang, value=given))
+    devices = [given] if isinstance(given, str) else [str(device) for device in given]
+    for device in devices:
+        if not is_host_name(device) or (re.fullmatch(r"[\d.]+", device) and not is_address(device)):
+            raise ValueError(translate("environment.power_switch", lang, value=device))
+    return devices

@@ -1,0 +1,257 @@
+"""Sample placement, fail counts and service state at every point in time during a step.
+
+The samples come from the machines and their CIBs, not from event records, so they cannot drift from what the tools
+report. A step is replayed for this when its samples are first needed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from itertools import takewhile
+
+from hasim.cib import Cib, Element
+from hasim.cluster import Simulation, World
+from hasim.cluster.daemons.daemon_state import list_internal_resources
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.cluster_status import (
+    get_current_cib,
+    read_fail_counts,
+    read_thresholds,
+    read_unique_instances,
+    unpack_cached,
+)
+from hasim.cluster.status.service_availability import (
+    Service,
+    ServicePart,
+    ServiceState,
+    ServingPrimitives,
+    assess_service,
+    has_same_resources,
+    read_activity,
+    read_clone_max,
+    read_part,
+)
+from hasim.core.resource import Bundle, Clone
+from hasim.core.roles import Role
+from hasim.linux.machine import Machine
+from hasim.replay.inputs import RunAction
+from hasim.replay.steps import Step, apply_input
+from hasim.util.execution_budget import BudgetExceeded, BudgetPause, limit_execution
+
+_RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
+
+
+@dataclass(frozen=True, slots=True)
+class SampledConfiguration:
+    """What sampling needs to know about a configuration.
+
+    `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
+    have clients, and `disabled` those of them whose target role is Stopped.
+    """
+
+    primitives: tuple[str, ...] = ()
+    parts: tuple[ServicePart, ...] = ()
+    resources: Mapping[str, Service] = field(default_factory=dict)
+    services: tuple[str, ...] = ()
+    disabled: frozenset[str] = frozenset()
+    promotable: frozenset[str] = frozenset()
+    thresholds: Mapping[str, int] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class StateSample:
+    """The state from `time` (seconds) until the next sample.
+
+    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps the resources that are not up to the reason.
+    """
+
+    time: float = field(compare=False)
+    catalog: SampledConfiguration
+    roles: Mapping[tuple[str, str], str]
+    fail_counts: Mapping[tuple[str, str], int]
+    down: Mapping[str, str]
+
+
+class StateSampler:
+    """Take samples of successive states, inspecting only the machines that have changed."""
+
+    def __init__(self) -> None:
+        self._configuration: Element | None = None
+        self._catalog = SampledConfiguration()
+        self._has_date_rules = False
+        self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
+        self._assessed: object = None
+        self._down: dict[str, str] = {}
+
+    def sample(self, world: World | Simulation) -> StateSample:
+        """Return the current state."""
+        self._update_catalog(world)
+        catalog = self._catalog
+        in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
+        activity, roles = {}, {}
+        for node, machine in world.machines.items():
+            state, running = self._inspect(machine)
+            devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
+            activity[node] = state._replace(serving=state.serving | devices)
+            for name in sorted(running | devices):
+                role = "Promoted" if name in state.promoted else "Unpromoted"
+                roles[name, node] = role if name in catalog.promotable else "Started"
+        unplugged = world.network.unplugged
+        if self._assessed != (activity, unplugged):
+            self._assessed = activity, unplugged
+            self._down = {
+                name: _explain_outage(service, served, activity)
+                for name, service in catalog.resources.items()
+                if not (served := assess_service(service, activity, unplugged)).is_available
+            }
+        return StateSample(world.time / 1000, catalog, roles, read_fail_counts(world), self._down)
+
+    def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
+        """Return the distinct states during a step, and whether the step is a command that changed the cluster."""
+        sim = _SampledWorld(before, self, is_command=isinstance(step.input.action, RunAction))
+        with suppress(BudgetExceeded), limit_execution():
+            apply_input(sim, step.input)
+        sim.detect_intervention()
+        self._machines.clear()  # The final state does not rely on the shortcut for unchanged machines.
+        last = self.sample(step.world)
+        samples = [sample for sample in sim.samples if sample.time < last.time]
+        return samples if samples[-1:] == [last] else [*samples, last], sim.has_intervened
+
+    def _update_catalog(self, world: World | Simulation) -> None:
+        cib = get_current_cib(world)
+        section = cib.configuration if cib is not None else None
+        if section is self._configuration and not self._has_date_rules:
+            return
+        self._configuration = section
+        sections = (cib.resources, cib.rsc_defaults) if cib is not None else ()
+        self._has_date_rules = any(child.tag == "date_expression" for section in sections for child in section.walk())
+        catalog = _read_catalog(cib, world) if cib is not None else SampledConfiguration()
+        if catalog != self._catalog:
+            self._catalog, self._machines, self._assessed = catalog, {}, None
+
+    def _inspect(self, machine: Machine) -> tuple[ServingPrimitives, frozenset[str]]:
+        cached = self._machines.get(machine.name)
+        if cached is not None and has_same_resources(cached[0], machine):
+            _, activity, running = cached
+        else:
+            parts = [part for part in self._catalog.parts if not part.agent.in_executor]
+            activity = read_activity(machine, parts)
+            serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
+            running = frozenset(part.id for part in serving if part.is_running(machine))
+        self._machines[machine.name] = machine, activity, running
+        return activity, running
+
+
+def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
+    if served.by:
+        return "multiple active"
+    if assess_service(service, activity, ()).by:
+        return "unreachable"
+    return "not promoted" if assess_service(replace(service, promoted=0), activity, ()).by else "not running"
+
+
+def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
+    cluster = unpack_cached(cib, int(world.now), world.timezone)
+    unique = read_unique_instances(cib, int(world.now), world.timezone)
+    parts = {
+        primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        for primitive in list_primitives(cib)
+    }
+    configured = tuple(parts)
+    enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
+    for bundle in cluster.resources:
+        if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
+            containers = [replica.container for replica in bundle.replicas]
+            template = containers[0].element.with_attributes({"id": bundle.id})
+            parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
+            if containers[0].id in enabled:
+                enabled.add(bundle.id)
+    promoted_max = {
+        top.configured_id: top.promoted_max
+        for top in cluster.resources
+        if isinstance(top, Bundle) or (isinstance(top, Clone) and top.promotable)
+    }
+    resources, services, disabled = {}, [], set()
+    promotable: set[str] = set()
+    for top in cib.resources.children:
+        is_clone, promoted = top.tag not in ("primitive", "group"), promoted_max.get(top.id, 0)
+        clone_max = read_clone_max(top, cib, int(world.now), world.timezone)
+        for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
+            members = _list_members(element)
+            # A disabled group member also stops the members after it; the rest of the group still serves.
+            wanted = list(takewhile(enabled.__contains__, members)) or members
+            selected = _select_parts(map(parts.get, wanted))
+            resources[element.id] = Service(element.id, selected, is_clone, promoted, clone_max)
+        members = _list_members(top)
+        promotable.update(members if promoted else ())
+        if any(part is None or part.has_clients for part in map(parts.get, members)):
+            services.append(top.id)
+            if members[0] not in enabled:
+                disabled.add(top.id)
+    return SampledConfiguration(
+        primitives=configured,
+        parts=tuple(filter(None, parts.values())),
+        resources=resources,
+        services=tuple(services),
+        disabled=frozenset(disabled),
+        promotable=frozenset(promotable),
+        thresholds=read_thresholds(cib, int(world.now), world.timezone),
+    )
+
+
+def _list_members(resource: Element) -> list[str]:
+    """Return the ids of the parts. The containers of a bundle without a primitive are one part with the bundle's id."""
+    members = [element.id for element in resource.walk() if element.tag == "primitive"]
+    return members or ([resource.id] if resource.tag == "bundle" else [])
+
+
+def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, ...]:
+    """Return the parts that must run; none, so that the resource is never up, if an agent is not installed."""
+    members = tuple(members)
+    installed = tuple(filter(None, members))
+    if len(installed) < len(members):
+        return ()
+    return tuple(part for part in installed if part.has_clients) or installed
+
+
+class _SampledWorld(Simulation):
+    """A stage that takes a sample whenever its clock is about to advance."""
+
+    def __init__(self, world: World, sampler: StateSampler, *, is_command: bool) -> None:
+        self._time = world.time
+        super().__init__(world)
+        self.samples: list[StateSample] = []
+        self.has_intervened = False
+        self._sampler = sampler
+        self._baseline = self._capture() if is_command else None
+
+    @property
+    def time(self) -> int:
+        return self._time
+
+    @time.setter
+    def time(self, value: int) -> None:
+        if value != self._time:
+            with BudgetPause():
+                sample = self._sampler.sample(self)
+            if self.samples[-1:] != [sample]:
+                self.samples.append(sample)
+        self._time = value
+
+    def step(self) -> bool:
+        self.detect_intervention()
+        stepped = super().step()
+        if self._baseline is not None:
+            self._baseline = self._capture()
+        return stepped
+
+    def detect_intervention(self) -> None:
+        """Notice changes made between two events: these are the command's own, not the cluster's."""
+        if self._baseline is not None and self._baseline != self._capture():
+            self.has_intervened, self._baseline = True, None
+
+    def _capture(self) -> object:
+        with BudgetPause():
+            return self._number, self.network, dict(self.stacks), self._sampler.sample(self)

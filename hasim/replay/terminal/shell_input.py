@@ -1,0 +1,79 @@
+"""Split typed text into shell commands, and complete a command line."""
+
+import re
+from dataclasses import dataclass
+from itertools import takewhile
+
+from hasim.cluster import World
+from hasim.linux.shell.parser import parse
+from hasim.linux.shell.tty import ReplCheckpoint
+from hasim.linux.shell.typed_lines import is_commented_command
+from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+
+HEREDOC = re.compile(r"(?<!<)<<-?\s*\\?(['\"]?)([A-Za-z_][\w.-]*|!)\1")
+INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpected end of file")
+
+
+def format_prompt(world: World, node: str) -> str:
+    """Return the prompt of a node's login shell."""
+    cwd = world.machines[node].shell.cwd
+    return f"[root@{node} {'~' if cwd == '/root' else cwd.rsplit('/', 1)[-1] or '/'}]# "
+
+
+def split_commands(text: str) -> list[str]:
+    """Split text into commands, keeping quotes, loops and here-documents together."""
+    commands: list[str] = []
+    pending: list[str] = []
+    for line in text.splitlines():
+        if not pending and (not line.strip() or (line.lstrip().startswith("#") and not is_commented_command(line))):
+            continue
+        pending.append(line)
+        if is_complete_command("\n".join(pending)):
+            commands.append("\n".join(pending))
+            pending = []
+    return [*commands, "\n".join(pending)] if pending else commands
+
+
+def is_complete_command(command: str) -> bool:
+    """Return whether a shell would run the command rather than wait for more lines."""
+    if re.search(r"(?<!\\)(\\\\)*\\$", command):
+        return False
+    heredoc = HEREDOC.search(command)
+    if heredoc and not any(line.strip() == heredoc[2] for line in command.split("\n")[1:]):
+        return False
+    try:
+        parse(command)
+    except ShellSyntaxError as error:
+        return not str(error).startswith(INCOMPLETE_ERRORS)
+    except UnsupportedSyntaxError:
+        return True  # Running it prints the refusal.
+    return True
+
+
+@dataclass(frozen=True, slots=True)
+class LineCompletion:
+    """The completed line, the cursor position in it, and the candidates if there are several."""
+
+    line: str
+    cursor: int
+    candidates: tuple[str, ...] = ()
+
+
+def complete_line(
+    world: World, node: str, line: str, cursor: int, checkpoint: ReplCheckpoint | None = None
+) -> LineCompletion:
+    """Complete the word that ends at the cursor, at the shell's prompt or that of a program."""
+    from hasim.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
+
+    before, after = line[:cursor], line[cursor:]
+    program, draft = (checkpoint.prefix, checkpoint.cib) if checkpoint else ("", None)
+    start, offered = complete(program + line, len(program) + cursor, NodeCompletionSource(world, node, draft))
+    start -= len(program)
+    texts = [candidate.text for candidate in offered]
+    if not texts:
+        return LineCompletion(line, cursor)
+    same = takewhile(lambda pair: pair[0] == pair[1], zip(texts[0], texts[-1], strict=False))
+    prefix = "".join(first for first, _ in same)
+    end = "" if len(texts) > 1 or prefix.endswith(("/", "=")) else " "
+    whole = before[:start] + prefix + end
+    return LineCompletion(whole + after.removeprefix(end), len(whole), tuple(texts) if len(texts) > 1 else ())

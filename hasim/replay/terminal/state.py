@@ -1,0 +1,97 @@
+"""The immutable state of a terminal: its scrollback, its logins and its foreground job."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+
+from hasim.cluster import Simulation, World
+from hasim.linux.network.reachability import find_machine
+from hasim.linux.shell.tty import FollowRequest, LineRequest, ReplCheckpoint, Reply, TerminalWait
+
+SCROLLBACK_LENGTH = 50_000
+"""The number of characters at which the older half of the scrollback is dropped."""
+_CONTROL_CHARACTERS = re.compile(r"\x1b\[[0-9;?]*[a-zA-Z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+
+
+@dataclass(frozen=True, slots=True)
+class NodeLogin:
+    """A login on a node during one boot. `host` and `address` are those that ssh used, if it did."""
+
+    node: str
+    booted: int
+    host: str
+    address: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ForegroundJob:
+    """A command line that waits for the user, with the replies so far."""
+
+    login: NodeLogin
+    line: str
+    replies: tuple[Reply, ...] = ()
+    wait: TerminalWait | None = None
+    is_resumed: bool = False
+    """Whether `line` comes from a checkpoint, so that it is recorded only if it has side effects."""
+    passwords: tuple[str, ...] = ()
+
+    @property
+    def checkpoint(self) -> ReplCheckpoint | None:
+        """The checkpoint, if the job is at its main prompt."""
+        request = self.wait and self.wait.request
+        return request.checkpoint if isinstance(request, LineRequest) else None
+
+    @property
+    def is_following(self) -> bool:
+        """Whether the job runs until it is interrupted."""
+        return self.wait is not None and isinstance(self.wait.request, FollowRequest)
+
+
+@dataclass(frozen=True, slots=True)
+class TerminalState:
+    """Everything that undo restores. Without `logins` the connection is closed."""
+
+    logins: tuple[NodeLogin, ...]
+    scrollback: tuple[str, ...] = ()
+    unfinished: tuple[str, ...] = ()
+    """The lines of a shell command that is not complete yet."""
+    job: ForegroundJob | None = None
+    before_drop: tuple[int, TerminalState] | None = None
+    """The length of the history when a connection was last lost, and the state before that."""
+
+    @property
+    def is_in_dialog(self) -> bool:
+        """Whether a command has been begun that is not in the session yet."""
+        return bool(self.unfinished) or not (self.job is None or self.job.checkpoint or self.job.is_following)
+
+    def with_output(self, text: str) -> TerminalState:
+        """Return a copy with text appended to the scrollback."""
+        if not text:
+            return self
+        chunks = (*self.scrollback, to_plain_text(text))
+        if sum(map(len, chunks)) > SCROLLBACK_LENGTH:
+            chunks = ("".join(chunks)[-SCROLLBACK_LENGTH // 2 :].partition("\n")[2],)
+        return replace(self, scrollback=chunks)
+
+    def count_connected(self, world: World) -> int:
+        """Return the number of logins, from the outermost, whose connection is intact."""
+        for count, login in enumerate(self.logins):
+            if not is_up(world, login):
+                return count
+            source = self.logins[count - 1].node
+            if login.address and find_machine(Simulation(world), source, login.address) != login.node:
+                return count
+        return len(self.logins)
+
+
+def is_up(world: World, login: NodeLogin) -> bool:
+    """Return whether the node has stayed on since the login."""
+    machine = world.machines.get(login.node)
+    return machine is not None and machine.on and machine.booted == login.booted
+
+
+def to_plain_text(text: str) -> str:
+    """Remove colors and control characters, and end the text with a line break."""
+    text = _CONTROL_CHARACTERS.sub("", text)
+    return text if not text or text.endswith("\n") else text + "\n"

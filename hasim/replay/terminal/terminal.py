@@ -1,0 +1,387 @@
+"""The `Terminal` class.
+
+A line first runs on a copy of the world; see `linux.shell.tty`. It is added to the session, with the replies that it
+read, once it needs no more of them. The output of a live program is computed from the current world.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import deque
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from hasim.cluster import Simulation, World
+from hasim.i18n import translate
+from hasim.linux.accounts import mask_password
+from hasim.linux.shell.tty import (
+    CTRL_C,
+    CTRL_D,
+    EditRequest,
+    FollowRequest,
+    LineRequest,
+    LoginRequest,
+    Reply,
+    TerminalWait,
+    Tty,
+    format_echo,
+)
+from hasim.replay.inputs import Action, RunAction, WriteAction
+from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
+from hasim.replay.terminal.shell_input import LineCompletion, complete_line, format_prompt, is_complete_command
+from hasim.replay.terminal.state import (
+    SCROLLBACK_LENGTH,
+    ForegroundJob,
+    NodeLogin,
+    TerminalState,
+    is_up,
+    to_plain_text,
+)
+from hasim.tools.crm.message_writer import format_columns
+from hasim.tools.runtime.shell_runner import format_connection_lost, render_live_output, run_line
+
+if TYPE_CHECKING:
+    from hasim.session import Session, Step
+
+MAX_OUTPUT_LENGTH = 20_000
+"""The number of characters above which the middle of a command's output is omitted."""
+_PLAIN_EDIT = re.compile(r"\s*(sudo\s+)?(vim?|nano)\s+[\w./~@:+-]+\s*")
+
+
+class Terminal:
+    r"""An interactive terminal that is logged in to a simulated node.
+
+    A front end shows `text` and `mode` after each call. Methods that do not apply to the current mode do nothing.
+    Commands become inputs of the session, but the terminal never settles the cluster.
+
+    Parameters
+    ----------
+    session : Session
+        The scrollback starts with the commands that this session has run on `node`.
+    node : str
+        The node to log in to.
+    lang : str, default "en"
+        The language of hasim's own messages. The output of programs is not translated.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> terminal = Terminal(Session("tutorial"), "node1")
+    >>> terminal.submit("ssh node2\ncrm configure")
+    >>> terminal.mode
+    PromptMode(prompt='crm(live/node2)configure# ', echo=True)
+    """
+
+    def __init__(self, session: Session, node: str, lang: str = "en") -> None:
+        self.node, self.lang = node, lang
+        self._attach(session)
+
+    def _attach(self, session: Session) -> None:
+        """Start over with the commands that a session has run on the node."""
+        self.session = session
+        self._typeahead: deque[str] = deque()
+        self._recall: dict[str, list[str]] = {"": []}
+        self._live: tuple[TerminalWait, World, str] | None = None
+        world = session.initial_world
+        self._state = TerminalState(self._log_in(world))
+        # The state to restore when a step is the last one that this terminal added. The step keeps its id in use.
+        self._saved: dict[int, tuple[Step | None, TerminalState]] = {id(None): (None, self._state)}
+        self._last_step: Step | None = None
+        state = self._state
+        for step in (*session.history, *session.redo_stack):
+            action = step.input.action
+            if isinstance(action, RunAction) and action.node == self.node:
+                state = state.with_output(format_prompt(world, self.node) + action.line)
+                state = state.with_output(self._shorten(step.result.stdout + step.result.stderr))
+                self._saved[id(step)] = step, replace(state, logins=self._log_in(step.world))
+                self._recall[""].append(action.line)
+            world = step.world
+        self.sync()
+
+    @property
+    def text(self) -> str:
+        """The scrollback without the current prompt: plain text that is empty or ends with a line break.
+
+        It includes the echo of submitted lines. It usually grows, but undo, `clear` and trimming replace it.
+        """
+        return "".join(self._state.scrollback) + self._get_stream()
+
+    @property
+    def host(self) -> str:
+        """The node that receives the commands, which differs from `node` after ``ssh``."""
+        return self._state.logins[-1].node if self._state.logins else self.node
+
+    @property
+    def mode(self) -> TerminalMode:
+        """What the terminal is waiting for."""
+        state = self._state
+        if not state.logins:
+            return ClosedMode()
+        match state.job and state.job.wait and state.job.wait.request:
+            case LineRequest(prompt, echo):
+                return PromptMode(to_plain_text(prompt).replace("\n", ""), echo)
+            case EditRequest(title, _, text, error):
+                return EditorMode(title, text, error)
+            case FollowRequest(_, full_screen):
+                return RunningMode(self._live[2] if full_screen and self._live else None)
+        prompt = "> " if state.unfinished else format_prompt(self.session.world, self.host)
+        return PromptMode(to_plain_text(prompt).replace("\n", ""))
+
+    @property
+    def history(self) -> tuple[str, ...]:
+        """The distinct lines that the arrow keys recall at the current prompt, oldest first."""
+        return tuple(reversed(dict.fromkeys(reversed(self._get_recall()))))
+
+    def submit(self, text: str) -> None:
+        """Enter a line or several pasted lines.
+
+        Parameters
+        ----------
+        text : str
+            Lines separated by line breaks, without the final one. Lines after a command that opens an editor run when
+            the editor is closed.
+        """
+        self.sync()
+        if isinstance(self.mode, PromptMode):
+            self._typeahead.extend(re.split(r"\r\n?|\n", text))
+            self._read_typeahead()
+
+    def interrupt(self, line: str = "") -> None:
+        """Press Ctrl-C.
+
+        Parameters
+        ----------
+        line : str, optional
+            The unfinished input, which stays on the screen.
+        """
+        self.sync()
+        state, mode = self._state, self.mode
+        self._typeahead.clear()
+        if isinstance(mode, RunningMode):
+            self._update(replace(state.with_output(self._get_stream() + "^C" * (mode.screen is None)), job=None))
+        elif isinstance(mode, PromptMode):
+            self._update(replace(state.with_output(f"{mode.prompt}{line * mode.echo}^C"), unfinished=()))
+            self._reply(CTRL_C)
+
+    def send_eof(self) -> None:
+        """Press Ctrl-D on an empty line."""
+        self.sync()
+        state, mode = self._state, self.mode
+        if not isinstance(mode, PromptMode):
+            return
+        self._state = replace(state.with_output(mode.prompt), unfinished=())
+        if state.job:
+            self._reply(CTRL_D)
+        elif state.unfinished:
+            self._run(ForegroundJob(state.logins[-1], "\n".join(state.unfinished)))
+        elif self.session.world.machines[state.logins[-1].node].shell.outer_logins:
+            self._run(ForegroundJob(state.logins[-1], "exit"))
+        else:
+            self._update(self._log_out(self._state))
+
+    def complete(self, line: str, cursor: int) -> LineCompletion:
+        """Press Tab. If the line cannot be extended, the candidates are appended to `text`.
+
+        Parameters
+        ----------
+        line : str
+            The unfinished input.
+        cursor : int
+            The index of the cursor in `line`.
+
+        Returns
+        -------
+        LineCompletion
+            The new line and cursor position.
+        """
+        self.sync()
+        job, mode = self._state.job, self.mode
+        checkpoint = job.checkpoint if job else None
+        if not isinstance(mode, PromptMode) or (job and not checkpoint):
+            return LineCompletion(line, cursor)
+        completion = complete_line(self.session.world, job.login.node if job else self.host, line, cursor, checkpoint)
+        if completion.candidates and completion.line == line:
+            rows = [row.rstrip() for row in format_columns(completion.candidates)]
+            self._update(self._state.with_output(self._shorten("\n".join([mode.prompt + line, *rows]))))
+        return completion
+
+    def save(self, text: str) -> None:
+        """Save and close the editor. If the text is rejected, the editor stays open with an error.
+
+        Parameters
+        ----------
+        text : str
+            The content of the editor.
+        """
+        self.sync()
+        job = self._state.job
+        if job and job.wait and isinstance(job.wait.request, EditRequest):
+            text += "\n" if text and not text.endswith("\n") else ""
+            self._reply({"original": job.wait.request.original, "text": text})
+            self._read_typeahead()
+
+    def cancel(self) -> None:
+        """Close the editor without saving."""
+        self.sync()
+        if isinstance(self.mode, EditorMode):
+            self._reply(CTRL_D)
+            self._read_typeahead()
+
+    def clear(self) -> None:
+        """Press Ctrl-L."""
+        self._update(replace(self._state, scrollback=()))
+
+    def sync(self, session: Session | None = None) -> None:
+        """Catch up after time has passed, an undo or another change. This never changes the session.
+
+        Parameters
+        ----------
+        session : Session, optional
+            A branch or an unrelated session to switch to.
+        """
+        if session is not None and session.initial_world is not self.session.initial_world:
+            self._attach(session)
+            return
+        self.session = session or self.session
+        history = self.session.history
+        last = next((step for step in reversed(history) if id(step) in self._saved), None)
+        if last is not self._last_step:
+            restored = self._saved[id(last)][1]
+            if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
+                restored = replace(restored, logins=self._state.logins, job=self._state.job)
+            self._last_step, self._state = last, restored
+            self._typeahead.clear()
+        state = self._state
+        while state.before_drop and len(history) < state.before_drop[0]:
+            state = state.before_drop[1]
+        self._update(self._check_connections(state))
+
+    def _update(self, state: TerminalState) -> None:
+        """Make a state current, and bring the output of its live program up to date."""
+        self._state, world = state, self.session.world
+        if not state.is_in_dialog:
+            self._saved[id(self._last_step)] = self._last_step, state
+        if not (state.job and state.job.wait and state.job.is_following):
+            self._live = None
+        elif not (self._live and self._live[0] is state.job.wait and self._live[1] is world):
+            self._live = state.job.wait, world, to_plain_text(render_live_output(world, state.job.wait))
+
+    def _get_stream(self) -> str:
+        """Return the output of a live program that appends to the scrollback."""
+        if not self._live or self.mode != RunningMode():
+            return ""
+        text = self._live[2]
+        return text[-SCROLLBACK_LENGTH:].partition("\n")[2] if len(text) > SCROLLBACK_LENGTH else text
+
+    def _get_recall(self) -> list[str]:
+        """Return the lines typed at prompts like the current one; answers to questions are not kept."""
+        job = self._state.job
+        if job is None:
+            return self._recall[""]
+        return self._recall.setdefault(job.line.split()[0], []) if job.checkpoint else []
+
+    def _read_typeahead(self) -> None:
+        while self._typeahead and isinstance(mode := self.mode, PromptMode):
+            line, state = self._typeahead.popleft(), self._state
+            self._state = state.with_output(format_echo(mode.prompt, line, echo=mode.echo))
+            command = "\n".join([*state.unfinished, line])
+            if state.job:
+                self._get_recall().extend(filter(str.strip, [line]))
+                self._reply(line if mode.echo else self._mask(state.job, line))
+            elif not command.strip() or (not state.unfinished and command.lstrip().startswith("#")):
+                self._update(self._state)
+            elif is_complete_command(command):
+                self._get_recall().append(command)
+                self._run(ForegroundJob(state.logins[-1], command))
+            else:
+                self._update(replace(self._state, unfinished=(*state.unfinished, line)))
+
+    def _mask(self, job: ForegroundJob, password: str) -> str:
+        """Return a placeholder that is equal for equal passwords, so that no real password is saved in the session."""
+        passwords = (*job.passwords, password)
+        self._state = replace(self._state, job=replace(job, passwords=passwords))
+        return mask_password(password, passwords.index(password)) if password else ""
+
+    def _reply(self, reply: Reply) -> None:
+        if job := self._state.job:
+            self._run(replace(job, replies=(*job.replies, reply)))
+
+    def _run(self, job: ForegroundJob) -> None:
+        """Run a job on a copy of the world, and record it unless it waits for more replies."""
+        pasted = list(self._typeahead) if job.is_resumed else []
+        tty = Tty(job.replies, deque(pasted))
+        run_line(Simulation(self.session.world), job.login.node, job.line, tty)
+        if tty.checkpoint:
+            job = replace(job, line=tty.checkpoint.line, replies=tuple(tty.replies))
+            lines = [self._typeahead.popleft() for _ in pasted[len(tty.typeahead) :]]
+            self._recall.setdefault(job.line.split()[0], []).extend(filter(str.strip, lines))
+        state = replace(self._state, unfinished=(), job=None, scrollback=self._state.scrollback * (not tty.is_cleared))
+        waiting = replace(job, wait=tty.wait)
+        request = tty.wait and tty.wait.request
+        if not (isinstance(request, EditRequest) and request.error):  # The editor shows the error.
+            state = state.with_output(self._shorten("".join([*tty.notices, *tty.screen])))
+        if isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint:
+            self._update(replace(state, job=waiting))
+            return
+        if tty.is_over_budget:
+            state = state.with_output(translate("panel.terminal.over_budget", self.lang))
+        elif tty.wait and tty.wait.has_later_commands:
+            state = state.with_output(translate("panel.terminal.later_commands", self.lang))
+        if not (job.is_resumed and waiting.checkpoint) or tty.has_side_effects:
+            self._last_step = self.session.apply(_to_action(job, tty))
+        world = self.session.world
+        if isinstance(request, LoginRequest):
+            login = NodeLogin(request.node, world.machines[request.node].booted, request.host, request.address)
+            state = replace(state, logins=(*state.logins, login))
+        elif tty.wait and tty.wait.process:
+            node = tty.wait.process.node  # It differs from the login's after "ssh NODE COMMAND".
+            waiting = replace(waiting, login=NodeLogin(node, world.machines[node].booted, node))
+            if checkpoint := waiting.checkpoint:
+                waiting = replace(waiting, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
+            state = replace(state, job=waiting)
+        elif tty.has_exited:
+            state = self._log_out(state)
+        self._update(self._check_connections(state))
+
+    def _log_in(self, world: World) -> tuple[NodeLogin, ...]:
+        machine = world.machines.get(self.node)
+        return (NodeLogin(self.node, machine.booted, self.node),) if machine is not None and machine.on else ()
+
+    def _log_out(self, state: TerminalState) -> TerminalState:
+        """End the innermost login. The outermost one is opened again at once."""
+        host = state.logins[-1].host
+        state = state.with_output(f"logout\nConnection to {host} closed." if host else "logout")
+        return replace(state, logins=state.logins[:-1] or state.logins)
+
+    def _check_connections(self, state: TerminalState) -> TerminalState:
+        """End the logins and the job whose connection is lost, and log in again if the node is up."""
+        world = self.session.world
+        count = state.count_connected(world)
+        lost = state.logins[count] if count < len(state.logins) else None
+        if lost is None and state.job and not is_up(world, state.job.login):
+            lost = state.job.login
+        if lost is not None:
+            self._typeahead.clear()
+            before = len(self.session.history), self._saved[id(self._last_step)][1] if state.is_in_dialog else state
+            state = state.with_output(self._get_stream())
+            if not "".join(state.scrollback[-1:]).endswith(format_connection_lost(lost.node)):
+                state = state.with_output(format_connection_lost(lost.host))
+            state = TerminalState(state.logins[:count], state.scrollback, before_drop=before)
+        return state if state.logins else replace(state, logins=self._log_in(world))
+
+    def _shorten(self, text: str) -> str:
+        if len(text) <= MAX_OUTPUT_LENGTH:
+            return text
+        half = MAX_OUTPUT_LENGTH // 2
+        left_out = translate("panel.terminal.left_out", self.lang, count=len(text) - 2 * half)
+        return f"{text[:half]}\n{left_out}\n{text[-half:]}"
+
+
+def _to_action(job: ForegroundJob, tty: Tty) -> Action:
+    """Return the session input for a run, without replies if it did not use the terminal."""
+    request = job.wait and job.wait.request
+    if isinstance(request, EditRequest) and _PLAIN_EDIT.fullmatch(job.line):
+        reply = job.replies[-1]
+        if request.path and not isinstance(reply, str):
+            return WriteAction(job.login.node, request.path, reply["text"])
+    return RunAction(job.login.node, job.line, job.replies if tty.position or tty.wait else None)

@@ -1,0 +1,242 @@
+"""The history of placement, fail counts, outages and user actions behind a session's tables and plots.
+
+All times are simulated seconds since the start of the session. An `end` of None means "until now".
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple, TypeVar
+
+from hasim.cluster import World
+from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
+from hasim.replay.inputs import FaultAction, RunAction
+from hasim.replay.state_sampling import StateSample, StateSampler
+from hasim.replay.steps import Step
+
+Key = TypeVar("Key")
+Value = TypeVar("Value")
+
+_COMMAND_VERBS = {
+    "kill", "cleanup", "refresh", "move", "migrate", "ban", "unmove", "unmigrate", "clear", "standby", "unstandby",
+    "online", "reboot", "fence", "confirm", "start", "stop", "restart", "enable", "disable", "manage", "unmanage",
+    "maintenance", "configure", "create", "delete",
+}  # fmt: skip
+
+
+class PlacementInterval(NamedTuple):
+    """A period in which a primitive really ran on a node in one role."""
+
+    resource: str
+    node: str
+    role: str
+    start: float
+    end: float | None
+
+
+class FailCountChange(NamedTuple):
+    """A new fail count. `cause` is "initial", "failure", "cleanup", "expired", "lost" or "synchronized"."""
+
+    time: float
+    node: str
+    resource: str
+    fail_count: int
+    cause: str
+
+
+class ThresholdInterval(NamedTuple):
+    """A period in which a primitive had a finite ``migration-threshold``."""
+
+    resource: str
+    threshold: int
+    start: float
+    end: float | None
+
+
+class OutageInterval(NamedTuple):
+    """A period in which a resource was not up, and the reason at its start."""
+
+    resource: str
+    reason: str
+    start: float
+    end: float | None
+
+
+class ActionMarker(NamedTuple):
+    """A user action or a fencing. `name` is a word of the command, a kind of fault, or "fenced"."""
+
+    time: float
+    name: str
+    is_command: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Timeline:
+    """Everything that the time plots show.
+
+    Attributes
+    ----------
+    start, end : float
+        The covered period.
+    nodes, primitives, resources : tuple of str
+        All machines, and the primitives and resources of any kind that were ever configured.
+    services : tuple of str
+        The top-level resources that have clients, except those that were disabled throughout.
+    cloned : frozenset of str
+        The resources that may run on several nodes at once.
+    placement, fail_counts, thresholds, outages, actions : tuple
+        The rows, ordered by time.
+    """
+
+    start: float
+    end: float
+    nodes: tuple[str, ...] = ()
+    primitives: tuple[str, ...] = ()
+    resources: tuple[str, ...] = ()
+    services: tuple[str, ...] = ()
+    cloned: frozenset[str] = frozenset()
+    placement: tuple[PlacementInterval, ...] = ()
+    fail_counts: tuple[FailCountChange, ...] = ()
+    thresholds: tuple[ThresholdInterval, ...] = ()
+    outages: tuple[OutageInterval, ...] = ()
+    actions: tuple[ActionMarker, ...] = ()
+
+    def resolve_end(self, end: float | None) -> float:
+        """Return the end of an interval, which is the current time if it is still open."""
+        return self.end if end is None else end
+
+    def select_outages(self, resources: Collection[str]) -> list[OutageInterval]:
+        """Return the outages of these resources."""
+        return [outage for outage in self.outages if outage.resource in resources]
+
+
+class _StepTrace(NamedTuple):
+    step: Step | None
+    samples: Sequence[StateSample]
+    fail_counts: Sequence[FailCountChange]
+    actions: Sequence[ActionMarker]
+
+
+class TimelineBuilder:
+    """Build the timeline of a session, sampling each step only once."""
+
+    def __init__(self) -> None:
+        self._sampler = StateSampler()
+        self._traces: list[_StepTrace] = []
+        self._cached: tuple[World, Timeline] | None = None
+
+    def copy(self) -> TimelineBuilder:
+        """Return an independent builder that starts with the samples taken so far."""
+        other = TimelineBuilder()
+        other._traces = list(self._traces)
+        return other
+
+    def build(self, world: World, setup: Sequence[Step], history: Sequence[Step]) -> Timeline:
+        """Return the timeline from `world` on. The `setup` steps of an exercise get no action markers."""
+        steps, traces = (*setup, *history), self._traces
+        if self._cached and self._cached[0] is (steps[-1].world if steps else world):
+            return self._cached[1]
+        if not traces:
+            first = self._sampler.sample(world)
+            counts = first.fail_counts.items()
+            initial = [FailCountChange(first.time, node, name, count, "initial") for (name, node), count in counts]
+            traces.append(_StepTrace(None, [first], initial, ()))
+        for index, step in enumerate(steps, 1):
+            if index == len(traces) or traces[index].step is not step:
+                samples, has_intervened = self._sampler.sample_step(world, step)
+                previous = traces[index - 1].samples[-1]
+                has_stopped = bool(previous.roles.keys() - samples[0].roles.keys())
+                actions = _find_actions(world, step, has_intervened, has_stopped) if index > len(setup) else ()
+                traces[index:] = [_StepTrace(step, samples, [*_diff_fail_counts(previous, samples, step)], [*actions])]
+            world = step.world
+        self._cached = world, _assemble(traces[: len(steps) + 1], world)
+        return self._cached[1]
+
+
+def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
+    samples = [sample for trace in traces for sample in trace.samples]
+    catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
+    placement = find_intervals((sample.time, sample.roles) for sample in samples)
+    thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
+    # A primitive that was later added to a group is reported as part of that group only.
+    nested = catalogs[0].resources.keys() - set(catalogs[0].services)
+    services = (name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested)
+    return Timeline(
+        start=samples[0].time,
+        end=world.time / 1000,
+        nodes=tuple(world.machines),
+        primitives=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.primitives)),
+        resources=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.resources)),
+        services=tuple(dict.fromkeys(services)),
+        cloned=frozenset(name for catalog in catalogs for name, service in catalog.resources.items() if service.clone),
+        placement=tuple(PlacementInterval(*key, role, start, end) for key, role, start, end in placement),
+        fail_counts=tuple(change for trace in traces for change in trace.fail_counts),
+        thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
+        outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
+        actions=tuple(action for trace in traces for action in trace.actions),
+    )
+
+
+def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
+    """Convert (time, mapping) pairs to (key, value, start, end) rows.
+
+    Of simultaneous states only the last one counts, except that the initial state is always kept.
+    """
+    initial, *later = states
+    rows: list[tuple[Key, Value, float, float | None]] = []
+    open_rows: dict[Key, int] = {}
+    previous: Mapping[Key, Value] = {}
+    for time, state in (initial, *dict(later).items()):
+        if state == previous:
+            continue
+        for key, value in previous.items():
+            if state.get(key) != value:
+                index = open_rows.pop(key)
+                rows[index] = key, value, rows[index][2], time
+        for key, value in state.items():
+            if key not in open_rows:
+                open_rows[key] = len(rows)
+                rows.append((key, value, time, None))
+        previous = state
+    return rows
+
+
+def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:
+    """Keep an outage in one piece when its reason changes."""
+    down: dict[str, str] = {}
+    for sample in samples:
+        down = {name: down.get(name, reason) for name, reason in sample.down.items()}
+        yield sample.time, down
+
+
+def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], step: Step) -> Iterator[FailCountChange]:
+    causes = {
+        (record.time / 1000, record.resource.partition(":")[0], record.node): record.cause
+        for record in step.records
+        if isinstance(record, FailCountRecord)
+    }
+    for sample in samples:
+        for name, node in sorted({*previous.fail_counts, *sample.fail_counts}):
+            count = sample.fail_counts.get((name, node), 0)
+            if count != previous.fail_counts.get((name, node), 0):
+                cause = causes.get((sample.time, name, node), "synchronized" if count else "lost")
+                yield FailCountChange(sample.time, node, name, count, cause)
+        previous = sample
+
+
+def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: bool) -> Iterator[ActionMarker]:
+    action, time = step.input.action, before.time / 1000
+    if isinstance(action, FaultAction):
+        yield ActionMarker(time, action.kind)
+    elif isinstance(action, RunAction) and has_intervened:
+        text = " ".join([action.line, *(reply for reply in action.typed or () if isinstance(reply, str))])
+        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", text)]
+        # Never label with an argument or an assignment, which could be a password.
+        program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
+        default = "kill" if has_stopped else program[1] if program else "sh"
+        yield ActionMarker(time, next((word for word in words if word in _COMMAND_VERBS), default), is_command=True)
+    yield from (
+        ActionMarker(record.time / 1000, "fenced") for record in step.records if isinstance(record, FenceSuccessRecord)
+    )

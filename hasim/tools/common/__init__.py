@@ -1,0 +1,1 @@
+"""Option parsing, CIB file access, and output formats that the tools share."""

@@ -1,0 +1,208 @@
+"""Definitions of Pacemaker's low-level tools, and the handling of their command lines that they all share.
+
+A `ToolSpec` serves parsing, the usage text, completion and the table of all commands. The real tools use GLib's option
+parser, getopt, or are shell scripts; `ParserStyle` says which, because each reports a wrong command line differently.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from enum import Enum
+
+from hasim.cib import Dialect, Unsupported
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.programs.options import OptionError
+from hasim.linux.programs.registry import Program, program
+from hasim.tools.common.exit_codes import describe_exit_status
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs, UsageError, format_usage, parse_args
+from hasim.tools.common.shadow_cib import run_in_shadow
+from hasim.tools.common.version import build_version_element, format_version
+from hasim.tools.common.xml_output import render_xml_result
+
+_USAGE = 64
+VERSION = Option("version", "$", "version", help="show the version")
+VERBOSE = Option("verbose", "V", "verbose", help="increase log verbosity (no effect in hasim)", idle=True)
+QUIET = Option("quiet", "q", "quiet", help="print less output")
+HELP = Option("help", "?", "help", help="show this help", more=("help-all",))
+FORMAT = (
+    Option("output-as", "", "output-as", OptionArity.VALUE, help="output format: text or xml"),
+    Option("output-to", "", "output-to", OptionArity.VALUE, help="output file (- for standard output)"),
+    Option("text-fancy", "", "text-fancy", help="text with additional colors", modelled=False),
+)
+"""The options for formatted output that many tools have in common."""
+PLAIN_FORMAT = (*FORMAT[:2], replace(FORMAT[2], help="accepted for compatibility", modelled=True, idle=True))
+"""The same for tools that print no lists, where `--text-fancy` changes nothing."""
+_EARLY_OPTIONS = {
+    "cibadmin": "-S --sync -m --is-master -r --slave -w --master --obj_type",
+    "crm_mon": "-C --snmp-community -F --mail-from -H --mail-host -P --mail-prefix -S --snmp-traps -T --mail-to",
+    "crm_node": "-A --openais -C --cman -H --heartbeat -c --corosync -e --epoch",
+    "crmadmin": "-E --election -H --health -K --kill -d --debug_dec --debug_inc",
+}
+_FORMAT_OPTIONS = "--output-as --output-to"
+_LATER_OPTIONS = {
+    "attrd_updater": "-P --pattern -W --wait",
+    "cibadmin": "--score",
+    "crm_attribute": "--all --list-options --score",
+    "crm_node": _FORMAT_OPTIONS,
+    "crm_resource": "--element --list-options",
+    "crm_shadow": _FORMAT_OPTIONS,
+    "crm_ticket": _FORMAT_OPTIONS,
+    "crm_verify": "-q --quiet",
+}
+
+
+class ParserStyle(Enum):
+    """The option parser of the real tool, which determines how usage errors are reported."""
+
+    GLIB = "glib"
+    C = "c"
+    SCRIPT = "script"
+
+
+@dataclass(frozen=True, slots=True)
+class ToolSpec:
+    """The definition of one program: its name, its summary, all its options, and how it reports errors."""
+
+    name: str
+    summary: str
+    options: tuple[Option, ...]
+    parser_style: ParserStyle = ParserStyle.GLIB
+    usage_status: int = _USAGE
+    unknown_form: tuple[str, int] = ("{name}: Error creating output format {form}: Unknown output format", 1)
+    """The message for an unknown output format, and the exit status."""
+    refused_forms: tuple[str, ...] = ()
+    """Output formats that the real tool has and that are refused here."""
+    errors_apart: bool = False
+    """Whether errors go to standard error even in formatted output, instead of into the document."""
+
+    @property
+    def usage(self) -> str:
+        """The text that --help prints."""
+        return format_usage(self.name, self.summary, self.options)
+
+    def get_options(self, dialect: Dialect) -> tuple[Option, ...]:
+        """Return the tool's options with the spellings of one dialect."""
+        if not dialect.has_early_options:
+            return self.options
+        return tuple(replace(option, more=option.more + option.old) for option in self.options)
+
+
+def parse_command_line(tool: ToolSpec, context: ProgramContext, arguments: list[str]) -> ParsedArgs | int:
+    """Parse the command line and handle `--help` and `--version`.
+
+    Returns the parsed line, or an exit status if the program has nothing more to do.
+    """
+    try:
+        parsed = parse_args(
+            tool.get_options(context.dialect), arguments, abbreviate=_allows_abbreviations(tool, context)
+        )
+    except UsageError as error:
+        return report_usage_error(tool, context, error)
+    if "help" in parsed:
+        context.out(tool.usage)
+        return 0
+    formatted = parsed.get("output-as") == "xml"
+    if "version" in parsed:
+        dialect = context.dialect
+        content = [build_version_element(dialect)] if formatted else []
+        context.out(render_xml_result(tool.name, arguments, content, dialect) if formatted else format_version(dialect))
+        return 0
+    return parsed
+
+
+def _list_release_options(name: str, dialect: Dialect) -> list[str]:
+    """Return the real options that a tool has in this dialect but not in Pacemaker 2.1.5."""
+    table = _EARLY_OPTIONS if dialect.has_early_options else _LATER_OPTIONS if dialect.has_later_options else {}
+    return table.get(name, "").split()
+
+
+def _allows_abbreviations(tool: ToolSpec, context: ProgramContext) -> bool:
+    """Return whether an unambiguous prefix of a long option is accepted: getopt accepts it, GLib's parser does not."""
+    return context.dialect.has_early_options or tool.parser_style is ParserStyle.C
+
+
+def report_usage_error(tool: ToolSpec, context: ProgramContext, error: UsageError) -> int:
+    """Print a usage error in the tool's parser style, and return the exit status.
+
+    Raises Unsupported for a real option of another release.
+    """
+    unknown = error.unknown if isinstance(error, OptionError) else ""
+    if unknown in _list_release_options(tool.name, context.dialect):
+        raise Unsupported(f"{tool.name} {unknown}")
+    if tool.parser_style is ParserStyle.GLIB:
+        # GLib adds --help-GROUP for each group of options, and -h unless the tool uses that letter.
+        if unknown == "-h" or unknown.startswith("--help-"):
+            context.out(tool.usage)
+            return 0
+        return context.fail(f"{tool.name}: {error}", tool.usage_status)
+    text = error.getopt if isinstance(error, OptionError) else str(error)
+    if tool.parser_style is ParserStyle.SCRIPT:
+        context.out(tool.usage)
+        return context.fail(f"{tool.name}: {text}", tool.usage_status)
+    return context.fail(f"{tool.name}: {text}\n{tool.usage}", tool.usage_status)
+
+
+Body = Callable[[ProgramContext, ParsedArgs], int]
+
+
+def tool_program(tool: ToolSpec, *, shadowed: bool = True) -> Callable[[Body], Program]:
+    """Decorator: register the function as the program `tool`. It is called with the parsed command line.
+
+    Unless `shadowed` is False, the program works on the shadow configuration that `CIB_shadow` names, if there is one.
+    """
+
+    def register(body: Body) -> Program:
+        def run(context: ProgramContext, arguments: list[str]) -> int:
+            parsed = parse_command_line(tool, context, arguments)
+            if isinstance(parsed, int):
+                return parsed
+            if not shadowed:
+                return _run_formatted(tool, body, context, parsed, arguments)
+            return run_in_shadow(context, lambda inner: _run_formatted(tool, body, inner, parsed, arguments))
+
+        run.__doc__ = f"Run {tool.name}: {body.__doc__}"
+        program(tool.name)(run)
+        return run
+
+    return register
+
+
+def redirect_output(context: ProgramContext, parsed: ParsedArgs) -> ProgramContext:
+    """Return the context with its standard output redirected to the file that `--output-to` names."""
+    target = parsed.get("output-to", "-")
+    if target == "-":
+        return context
+    path = context.resolve_path(target)
+    context.files.write(path, "")
+    return replace(context, out=lambda text: context.files.append(path, text))
+
+
+def _run_formatted(
+    tool: ToolSpec, body: Body, context: ProgramContext, parsed: ParsedArgs, arguments: list[str]
+) -> int:
+    """Run the tool and print its output in the format and to the file that its options ask for."""
+    form = parsed.get("output-as", "text")
+    context = redirect_output(context, parsed)
+    if form == "text":
+        return body(context, parsed)
+    if form in tool.refused_forms:
+        raise Unsupported(f"{tool.name} --output-as={form}")
+    if form != "xml":
+        text, status = tool.unknown_form
+        return context.fail(text.format(name=tool.name, form=form), status)
+    inner, _, err = context.capture_output()
+    status = body(inner, parsed)
+    errors = [message.removesuffix("\n") for message in err if message.strip()]
+    if tool.errors_apart:
+        context.err("".join(err))
+        errors = []
+    context.out(
+        render_xml_result(
+            *(tool.name, arguments, parsed.content, context.dialect),
+            code=status,
+            message=describe_exit_status(status),
+            errors=errors,
+        )
+    )
+    return status

@@ -1,0 +1,76 @@
+"""Unpacks a CIB into the scheduler's `WorkingSet` for a tool, as the release of the tool's dialect reads it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from hasim.cib import Cib, Dialect
+from hasim.core.failcount import PREFIX
+from hasim.core.scheduler.history.result_codes import RECORDED_TASKS
+from hasim.core.scheduler.model import WorkingSet
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.unpack.location import unpack_location
+from hasim.core.scheduler.unpack.tickets import unpack_ticket
+from hasim.core.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, VersionPolicy
+from hasim.tools.pacemaker.status_format.labels import RECORDED_RC, RECORDED_TASK
+
+_PENDING = "193"
+_STATELESS_TASKS = ("notify", "meta-data")
+_OPERATIONS_NAMED_SINCE = (3, 0, 13)
+
+
+def has_legacy_failures(cib: Cib) -> bool:
+    """Return whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
+    names = (element.get("name") or "" for element in cib.status.walk() if element.tag == "nvpair")
+    counts = [name for name in names if name.startswith(PREFIX)]
+    return cib.feature_set < _OPERATIONS_NAMED_SINCE and bool(counts) and not any("#" in name for name in counts)
+
+
+def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPolicy:
+    """Return how `unpack_working_set` reads a CIB.
+
+    Pacemaker 2.1.5 looks for fail counts without the operation in their names (`fail-count-<resource>`) if the feature
+    set that the CIB names is below 3.0.13.
+    """
+    policy = PACEMAKER_2_1 if dialect.reads_early_histories and not live else PACEMAKER_3_0
+    old_names = dialect.reads_plain_failcounts and cib.feature_set < _OPERATIONS_NAMED_SINCE
+    return replace(policy, failures_name_operation=not old_names)
+
+
+def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = True) -> WorkingSet:
+    """Return the CIB's nodes, resources and histories, interpreted at `now` (epoch seconds); nothing is scheduled yet.
+
+    With `live`, the CIB is read as the scheduler of the simulated cluster (3.0) does; a file is read as the dialect's
+    release would read it.
+    """
+    policy = make_unpack_policy(cib, dialect, live=live)
+    if dialect.reads_early_histories:
+        cib = _upgrade_legacy_histories(cib)
+    return unpack_cluster(cib, now, policy=policy)
+
+
+def _upgrade_legacy_histories(cib: Cib) -> Cib:
+    """Rewrite history entries that only releases before 3.0 accept into the form that 3.0 understands.
+
+    Up to 2.1 a pending operation may have the exit status -1, and an operation of any name (such as the `fail` that
+    reports a failure by hand) counts for the state of its resource; 3.0 ignores such entries. The original values stay
+    in attributes of their own for listings.
+    """
+    for entry in [element for element in cib.status.walk() if element.tag == "lrm_rsc_op"]:
+        changes: dict[str, str | None] = {}
+        if entry.get("op-status") == "-1" and entry.get("rc-code") == "-1":
+            changes |= {"rc-code": _PENDING, RECORDED_RC: "-1"}
+        task = entry.get("operation")
+        if task is not None and task not in RECORDED_TASKS and task not in _STATELESS_TASKS:
+            changes |= {"operation": "asyncmon", RECORDED_TASK: task}
+        if changes:
+            cib = cib.edit(entry, entry.with_attributes(changes))
+    return cib
+
+
+def add_constraints(cluster: WorkingSet) -> None:
+    """Unpack the location constraints, without applying them, and the ticket constraints."""
+    for element in cluster.cib.constraints.all("rsc_location"):
+        unpack_location(cluster, element)
+    for element in cluster.cib.constraints.all("rsc_ticket"):
+        unpack_ticket(cluster, element)

@@ -1,0 +1,263 @@
+"""The known resource agents with their parameters and the timeouts and intervals that they advise."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import cache
+
+from hasim.cib import Element, Unsupported
+from hasim.cluster.agents import ResourceAgent
+from hasim.cluster.agents.import_all import list_agents
+from hasim.cluster.agents.lsb import DIRECTORY as INIT_DIRECTORY
+from hasim.cluster.agents.script import run_metadata_action
+from hasim.cluster.agents.script_metadata import list_entries, parse_metadata
+from hasim.cluster.support.unsupported import get_agent_path
+from hasim.cluster.world import Simulation
+from hasim.linux.machine import Machine
+from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
+from hasim.tools.crm.language.agent_data import AGENTS
+from hasim.tools.crm.language.fence_agent_data import FENCE_AGENT_TABLE
+
+FENCING_PARAMETERS = (
+    "pcmk_host_argument",
+    "pcmk_host_map",
+    "pcmk_host_list",
+    "pcmk_host_check",
+    "pcmk_delay_max",
+    "pcmk_delay_base",
+    "pcmk_action_limit",
+    *(
+        f"pcmk_{action}_{setting}"
+        for action in ("reboot", "off", "on", "list", "monitor", "status")
+        for setting in ("action", "timeout", "retries")
+    ),
+)
+"""Parameters that every fence device accepts, because the fencer reads them."""
+
+
+@dataclass(frozen=True, slots=True)
+class AgentParameter:
+    """A parameter of an agent; `unique` says that no two resources may have the same value."""
+
+    name: str
+    required: bool = False
+    unique: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class AgentAction:
+    """An action of an agent, and the values that the agent recommends for it: timeout, interval, role, depth."""
+
+    name: str
+    advised: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class AgentMetadata:
+    """The metadata of a resource agent; its name is ``class:[provider:]type``."""
+
+    name: str
+    parameters: Mapping[str, AgentParameter]
+    actions: tuple[AgentAction, ...]
+
+    @property
+    def class_(self) -> str:
+        """The class of the agent: ocf, stonith, systemd, ..."""
+        return self.name.split(":", 1)[0]
+
+    def get_advised(self, action: str, attribute: str, role: str | None = None, depth: str | None = None) -> str | None:
+        """Return a recommended value of an action (for a monitor, by role or depth), or None."""
+        named = [candidate for candidate in self.actions if candidate.name == action]
+        if not named:
+            return None
+        if action != "monitor" or (role is None and depth is None):
+            return (named[0] if action == "monitor" else named[-1]).advised.get(attribute)
+        if role is not None:
+            for candidate in named:
+                if "role" not in candidate.advised:
+                    return None
+                if candidate.advised["role"] == role:
+                    return candidate.advised.get(attribute)
+            return None
+        return next(
+            (candidate.advised.get(attribute) for candidate in named if candidate.advised.get("depth") == depth), None
+        )
+
+
+@cache
+def _load_table() -> dict[str, tuple[list[str], list[str]]]:
+    """Return the parsed table: full name -> (parameters, actions), both still with the marks of the table."""
+    table: dict[str, tuple[list[str], list[str]]] = {}
+    entry: tuple[list[str], list[str]] = ([], [])
+    for line in filter(None, (AGENTS + FENCE_AGENT_TABLE).split("\n")):
+        if not line.startswith(" "):
+            entry = ([], []) if any(entry) else entry
+            table.update(dict.fromkeys(line.split(), entry))
+        elif line.startswith("  @ "):
+            entry[1].append(line[4:])
+        else:
+            entry[0].extend(line.split())
+    return table
+
+
+_node: ContextVar[tuple[Simulation, str] | None] = ContextVar("node", default=None)
+
+
+@contextmanager
+def use_node_agents(sim: Simulation, node: str) -> Iterator[None]:
+    """Make the agents known that are installed on a node: those of additional packages, and users' scripts."""
+    token = _node.set((sim, node))
+    try:
+        yield
+    finally:
+        _node.reset(token)
+
+
+def _get_machine() -> Machine | None:
+    current = _node.get()
+    return current[0].machines[current[1]] if current is not None else None
+
+
+def _list_simulated_agents() -> dict[str, ResourceAgent]:
+    """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
+    machine = _get_machine()
+    agents = {
+        name: agent for name, agent in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
+    }
+    return {
+        name: agent
+        for name, agent in agents.items()
+        if agent.has_metadata or (machine is not None and machine.find_file(get_agent_path(*name.split(":")) or ""))
+    }
+
+
+def _list_init_scripts() -> list[str]:
+    """Return the ``lsb`` agents of the node."""
+    machine = _get_machine()
+    if machine is None or not machine.files.is_dir(INIT_DIRECTORY):
+        return []
+    files = {name: machine.find_file(f"{INIT_DIRECTORY}/{name}") for name in machine.files.listdir(INIT_DIRECTORY)}
+    return [f"lsb:{name}" for name, file in files.items() if file is not None and file.mode & 0o111]
+
+
+def find_providers(type_: str) -> list[str]:
+    """Return the providers that have an OCF agent of this type, sorted."""
+    names = (name for name in list_agent_names() if name.startswith("ocf:") and name.endswith(f":{type_}"))
+    return sorted(name.split(":")[1] for name in names)
+
+
+def list_agent_names() -> list[str]:
+    """Return the full names of all known agents, sorted."""
+    machine = _get_machine()
+    scripts = list_agent_scripts(machine.files) if machine is not None else ()
+    return sorted({*_load_table(), *_list_simulated_agents(), *scripts, *_list_init_scripts()})
+
+
+def query_script_metadata(name: str) -> str | None:
+    """Return the output of a script's ``meta-data`` action: "" if it fails, None if the agent is not a script.
+
+    Raises Unsupported if the script uses something that is not simulated.
+    """
+    machine, (standard, *names) = _get_machine(), name.split(":")
+    if machine is None or standard != "ocf" or len(names) != 2 or not read_agent_script(machine.files, *names):
+        return None
+    run = run_metadata_action(machine, *names)
+    if run.refusal:
+        raise Unsupported(f"{run.refusal.removeprefix('not simulated by hasim: ')} (in the agent {name})")
+    return "" if run.status else run.stdout
+
+
+def get_agent(name: str) -> AgentMetadata | None:
+    """Return the agent with this full name; None if it is not installed or its metadata is invalid.
+
+    Services of systemd (classes systemd and service) have no parameters and all the same recommended values.
+    """
+    text = query_script_metadata(name)
+    return get_packaged_agent(name) if text is None else _make_script_metadata(name, text)
+
+
+def get_packaged_agent(name: str) -> AgentMetadata | None:
+    """Return the metadata that hasim has for an agent, ignoring scripts on the node."""
+    if name in _list_init_scripts():
+        return _make_service_metadata(name, timeout="15", interval="15")
+    simulated = _list_simulated_agents().get(name)
+    return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
+
+
+def _make_script_metadata(name: str, text: str) -> AgentMetadata | None:
+    root = parse_metadata(text)
+    if root is None:
+        return None
+    parameters = [
+        AgentParameter(entry.get("name") or "", entry.get("required") == "1", entry.get("unique") == "1")
+        for entry in list_entries(root, "parameter")
+    ]
+    actions = (
+        AgentAction(entry.get("name") or "", {key: value for key, value in entry.attributes.items() if key != "name"})
+        for entry in list_entries(root, "action")
+        if entry.get("name") not in ("meta-data", "validate-all")
+    )
+    return AgentMetadata(name, {parameter.name: parameter for parameter in parameters}, tuple(actions))
+
+
+def _make_simulated_metadata(name: str, simulated: ResourceAgent) -> AgentMetadata:
+    parameters = {
+        parameter: AgentParameter(parameter, parameter in simulated.required) for parameter in simulated.parameters
+    }
+    if simulated.advised_actions:
+        advised = (AgentAction(action, dict(values)) for action, values in simulated.advised_actions)
+        return AgentMetadata(name, parameters, tuple(advised))
+    interval = {"monitor": {"interval": "10s"}}
+    actions = simulated.actions().items()
+    listed = (
+        AgentAction(action, {"timeout": f"{timeout}s", **interval.get(action, {})}) for action, timeout in actions
+    )
+    return AgentMetadata(name, parameters, tuple(listed))
+
+
+@cache
+def _make_table_metadata(name: str) -> AgentMetadata | None:
+    class_ = name.split(":", 1)[0]
+    if class_ in ("systemd", "service"):
+        return _make_service_metadata(name)
+    if name not in _load_table():
+        return None
+    parameters, actions = _load_table()[name]
+    listed = [_parse_parameter(parameter) for parameter in parameters]
+    if class_ == "stonith":
+        listed += [AgentParameter(parameter) for parameter in FENCING_PARAMETERS]
+    actions_listed = tuple(_parse_action(action) for action in " ".join(actions).split("; ") if action)
+    return AgentMetadata(name, {action.name: action for action in listed}, actions_listed)
+
+
+def _parse_parameter(text: str) -> AgentParameter:
+    name = text.rstrip("!~")
+    marks = text[len(name) :]
+    return AgentParameter(name, "!" in marks, "~" in marks)
+
+
+def _parse_action(text: str) -> AgentAction:
+    name, *advice = text.split()
+    return AgentAction(name, dict(setting.split("=", 1) for setting in advice))
+
+
+def _make_service_metadata(name: str, timeout: str = "100", interval: str = "60") -> AgentMetadata:
+    advice = dict.fromkeys(("start", "stop", "status"), timeout)
+    monitor = AgentAction("monitor", {"timeout": timeout, "interval": interval})
+    return AgentMetadata(
+        name, {}, (*(AgentAction(setting, {"timeout": advice[setting]}) for setting in advice), monitor)
+    )
+
+
+def get_resource_agent(element: Element) -> AgentMetadata | None:
+    """Return the agent of a primitive or template; None if it is not installed."""
+    return get_agent(get_agent_name(element))
+
+
+def get_agent_name(element: Element) -> str:
+    """Return the full agent name of a primitive or template; the OCF provider defaults to heartbeat."""
+    class_, type_ = element.get("class") or "", element.get("type") or ""
+    return f"ocf:{element.get('provider') or 'heartbeat'}:{type_}" if class_ == "ocf" else f"{class_}:{type_}"

@@ -1,0 +1,169 @@
+"""A configuration that is being edited.
+
+A draft starts from a CIB, applies edits one by one, and holds the resulting CIB and the messages about the edits.
+Objects that are not edited keep their XML unchanged.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from hasim.cib import Cib, Dialect, Element
+from hasim.tools.crm.language import constraint_references
+from hasim.tools.crm.language.diagnostics import DiagnosticList
+from hasim.tools.crm.language.object_index import CibObject, ObjectIndex
+from hasim.tools.crm.language.object_kinds import CONSTRAINT_TAGS, RESOURCE_TAGS, ObjectKind, list_child_resources
+from hasim.tools.crm.language.parser.cursor import ParseContext
+from hasim.tools.crm.language.schema import CibSchema
+
+Key = tuple[bool, str]
+"""The key of an object: whether it is a node, and its id."""
+
+
+def _is_never_running(_: str) -> bool:
+    return False
+
+
+class DraftCib:
+    """A CIB that is being edited, with the objects that have changed and the messages about the edits."""
+
+    def __init__(
+        self, cib: Cib, *, is_running: Callable[[str], bool] = _is_never_running, dialect: Dialect = Dialect.V2_1
+    ) -> None:
+        self.base = cib
+        self.dialect = dialect
+        """The release whose crmsh edits it."""
+        self.cib = cib
+        self.messages = DiagnosticList()
+        self.changed: dict[Key, None] = {}
+        """The objects that were added or changed, in that order."""
+        self.removed = False
+        """Whether an object was removed."""
+        self.is_running = is_running
+        self._inventory: tuple[Cib, ObjectIndex] | None = None
+
+    @property
+    def schema(self) -> CibSchema:
+        """The CIB's schema."""
+        return CibSchema(self.cib.root.get("validate-with") or "")
+
+    @property
+    def inventory(self) -> ObjectIndex:
+        """The current objects."""
+        if self._inventory is None or self._inventory[0] is not self.cib:
+            self._inventory = (self.cib, ObjectIndex(self.cib.configuration))
+        return self._inventory[1]
+
+    @property
+    def has_changed(self) -> bool:
+        """Whether there is anything to commit."""
+        return bool(self.changed) or self.removed
+
+    def make_parse_context(self, *, strict: bool = False) -> ParseContext:
+        """Return the context for parsing statements: the current objects and the schema."""
+        return ParseContext(
+            schema=self.schema,
+            messages=self.messages,
+            node_names=self.inventory.node_names,
+            find=self.find_element,
+            tag_of=self._get_tag,
+            exists=self.inventory.has_id,
+            dialect=self.dialect,
+            strict=strict,
+        )
+
+    def find_element(self, id_: str) -> Element | None:
+        """Return the element of the object with this id, nodes excepted."""
+        item = self.inventory.find_resource(id_)
+        return item.element if item is not None else None
+
+    def _get_tag(self, id_: str) -> str:
+        item = self.inventory.find_resource(id_)
+        return item.kind.tag if item is not None else ""
+
+    def mark_changed(self, item_id: str, *, is_node: bool = False) -> None:
+        """Record that an object was added or changed."""
+        self.changed[is_node, item_id] = None
+
+    def replace(self, item: CibObject, element: Element) -> None:
+        """Replace the element of an object."""
+        if element is not item.element:
+            self.cib = self.cib.edit(item.element, element)
+        self.touch(item)
+
+    def touch(self, item: CibObject) -> None:
+        """Record that an object was changed, and the containers that it is in."""
+        self.mark_changed(item.id, is_node=item.is_node)
+        if item.parent is not None:
+            self.touch(item.parent)
+
+    def list_objects(self, items: Iterable[CibObject]) -> list[CibObject]:
+        """List the objects in crm's order: those of the original CIB, then new ones in order of creation."""
+        before = {(item.is_node, item.id) for item in ObjectIndex(self.base.configuration).items}
+        born = {key: place for place, key in enumerate(self.changed) if key not in before}
+        return sorted(items, key=lambda item: born.get((item.is_node, item.id), -1))
+
+    def append(self, kind: ObjectKind, element: Element) -> None:
+        """Add an element at the end of the section of its kind, which is created if it is missing."""
+        configuration = self.cib.configuration
+        if kind.section == "configuration":
+            self.cib = self.cib.with_section(configuration.with_child(element))
+            return
+        section = configuration.first(kind.section) or Element(kind.section)
+        self.cib = self.cib.with_section(section.with_child(element))
+
+    def detach(self, item: CibObject) -> None:
+        """Remove an object's element with everything in it."""
+        self.cib = self.cib.edit(item.element, None)
+
+    def find_constraints(self, resource: str) -> list[CibObject]:
+        """Return the constraints that name a resource."""
+        return [item for item in self.inventory.items if constraint_references.refers_to(item.element, resource)]
+
+    def can_delete(self, id_: str) -> bool:
+        """Return whether an object may be deleted: everything except running, managed resources other than groups."""
+        item = self.inventory.find_resource(id_)
+        if item is None or item.element.tag not in RESOURCE_TAGS:
+            return True
+        return not self.is_running(id_) or item.element.tag == "group" or not self._is_managed(item.element)
+
+    def _is_managed(self, resource: Element) -> bool:
+        config = self.cib.crm_config.first("cluster_property_set")
+        if _get_value(config, "maintenance-mode") in ("true", "1"):
+            return False
+        defaults = self.cib.rsc_defaults.first("meta_attributes")
+        for value in (
+            _get_value(resource.first("meta_attributes"), "is-managed"),
+            _get_value(defaults, "is-managed"),
+            _get_value(config, "is-managed-default"),
+        ):
+            if value:
+                return value in ("true", "1")
+        return True
+
+    def redirect(self, constraint: CibObject, old: str, new: str) -> None:
+        """Replace the resource `old` by `new` in a constraint, with a message."""
+        element = constraint_references.rename_reference(constraint.element, old, new)
+        if element is not constraint.element:
+            self.replace(constraint, element)
+            self.messages.info(f"modified {constraint} from {old} to {new}")
+
+    def find_missing_references(self, item: CibObject) -> list[str]:
+        """Return the resources that a constraint names but that do not exist."""
+        if item.element.tag not in CONSTRAINT_TAGS:
+            return []
+        return [
+            id_
+            for id_ in constraint_references.list_referenced_resources(item.element)
+            if self.inventory.find_resource(id_) is None
+        ]
+
+    def list_members(self, item: CibObject) -> list[str]:
+        """Return the ids of the resources directly in a container."""
+        return [child.id for child in list_child_resources(item.element)]
+
+
+def _get_value(attributes: Element | None, name: str) -> str | None:
+    pairs = attributes.all("nvpair") if attributes is not None else []
+    value = next((pair.get("value") for pair in pairs if pair.get("name") == name), None)
+    return value.lower() if value else None

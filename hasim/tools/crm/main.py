@@ -1,0 +1,25 @@
+"""Registration of `crm` and its bootstrap scripts as programs."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from hasim.linux.packages.executables import BOOTSTRAP_SCRIPTS
+from hasim.linux.programs import registry
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.crm.program import run
+from hasim.tools.crm.root_level import ROOT
+
+
+@registry.program("crm")
+def crm(context: ProgramContext, arguments: list[str]) -> int:
+    """Run crm. The exit status is 0, 1 if a command failed, 2 for a wrong command line."""
+    return run(context, arguments, ROOT)
+
+
+def _run_bootstrap_script(command: str, context: ProgramContext, arguments: list[str]) -> int:
+    return run(context, ["cluster", command, *arguments], ROOT)
+
+
+for _name in BOOTSTRAP_SCRIPTS:
+    registry.program(_name)(partial(_run_bootstrap_script, _name.rpartition("-")[2]))

@@ -1,0 +1,1 @@
+"""Pacemaker's command-line tools, with one module or package per program."""

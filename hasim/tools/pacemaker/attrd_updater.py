@@ -1,0 +1,90 @@
+"""`attrd_updater`: sets, deletes and queries transient node attributes through the attribute daemon."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from hasim.cib import Element
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cib.duration import parse_duration
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+
+TOOL = ToolSpec(
+    "attrd_updater",
+    "Query and set transient node attributes.",
+    (
+        Option("name", "n", "name", OptionArity.VALUE, help="attribute name"),
+        Option("update", "U", "update", OptionArity.VALUE, help="set the value", old=("value",)),
+        Option("value", "v", "", OptionArity.VALUE, help="set the value"),
+        Option(
+            "update-both", "B", "update-both", OptionArity.VALUE, help="set the value and the dampening delay (with -d)"
+        ),
+        Option("update-delay", "Y", "update-delay", help="set the dampening delay (with -d)"),
+        Option("query", "Q", "query", help="show the value"),
+        Option("delete", "D", "delete", help="delete the attribute"),
+        Option("refresh", "R", "refresh", help="write all values to the CIB again"),
+        Option("delay", "d", "delay", OptionArity.VALUE, help="time to wait for further changes (dampening)"),
+        Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),
+        Option("all", "A", "all", help="show the values of all nodes (with -Q)"),
+        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="has no effect, as in the real tool", idle=True),
+        *(replace(QUIET, idle=True), VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
+        *make_unsupported_options("s=", "set=", "p", "private"),
+    ),
+)
+
+
+@tool_program(TOOL)
+def attrd_updater(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """query or change an attribute, or write all attributes into the CIB again."""
+    if not parsed.get("name") and "refresh" not in parsed:
+        return context.fail("attrd_updater: Command requires --name argument", 64)
+    for letter, name in (("B", "update-both"), ("Y", "update-delay")):
+        if name in parsed and "delay" not in parsed:
+            context.out(f"Warning: '{letter}' command given without required --delay\n")
+    try:
+        return _run(context, parsed)
+    except NotConnectedError:
+        return context.fail(_report_not_connected(parsed), 102)
+
+
+def _report_not_connected(parsed: ParsedArgs) -> str:
+    if "query" in parsed:
+        return "attrd_updater: Could not connect to attrd: Connection refused"
+    given = [parsed.get(name) for name in ("update", "value", "update-both") if name in parsed]
+    assignment = f"{parsed.get('name') or '(null)'}={given[-1] if given else '(null)'}"
+    return f"attrd_updater: Could not update {assignment}: Connection refused (111)"
+
+
+def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
+    cluster, name, node = context.cluster, parsed.get("name"), parsed.get("node") or context.node
+    delay = parse_duration(parsed.get("delay")) if "delay" in parsed else None
+    if "refresh" in parsed:
+        cluster.refresh_attributes()
+    elif "query" in parsed:
+        return _query(context, parsed, None if "all" in parsed else node)
+    elif "delete" in parsed:
+        cluster.update_attribute(node, name, None, delay_ms=delay)
+    elif "update-both" in parsed:
+        cluster.update_attribute(node, name, parsed.get("update-both"), delay_ms=delay, update_delay=True)
+    elif "update-delay" in parsed:
+        cluster.update_attribute_delay(name, delay or 0)
+    elif "update" in parsed or "value" in parsed:
+        value = parsed.get("update") or parsed.get("value")
+        cluster.update_attribute(node, name, value, delay_ms=delay)
+    else:
+        return context.fail("attrd_updater: Must specify one of -U -B -Y -Q -D -R", 64)
+    return 0
+
+
+def _query(context: ProgramContext, parsed: ParsedArgs, node: str | None) -> int:
+    name = parsed.get("name")
+    values = context.cluster.attribute_values(name)
+    chosen = {host: value for host, value in values.items() if node is None or host == node}
+    if not chosen:
+        return context.fail(f"attrd_updater: Could not query value of {name}: attribute does not exist", 105)
+    for host, value in chosen.items():
+        context.out(f'name="{name}" host="{host}" value="{value}"\n')
+        parsed.content.append(Element("attribute", {"name": name, "value": value, "host": host}))
+    return 0

@@ -1,0 +1,88 @@
+"""`crm_diff`: prints the difference between two configurations, or applies one to a configuration."""
+
+from __future__ import annotations
+
+from hasim.cib import CibError, Element, Unsupported, parse_xml, write_xml
+from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version, versioned_digest
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs
+from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
+
+TOOL = ToolSpec(
+    "crm_diff",
+    "Compare two configurations, or apply a patch to one.",
+    (
+        Option("original", "o", "original", OptionArity.VALUE, help="file with the original XML"),
+        Option("original-string", "O", "original-string", OptionArity.VALUE, help="original XML as a string"),
+        Option("new", "n", "new", OptionArity.VALUE, help="file with the new XML"),
+        Option("new-string", "N", "new-string", OptionArity.VALUE, help="new XML as a string"),
+        Option("patch", "p", "patch", OptionArity.VALUE, help="file with a patch to apply to the original"),
+        Option("cib", "c", "cib", help="compare as CIBs and include a digest of the result"),
+        Option("stdin", "s", "stdin", help="read the original XML from standard input"),
+        Option("no-version", "u", "no-version", help="omit version information"),
+        *(VERSION, VERBOSE, HELP),
+    ),
+)
+_DATA = 65
+_VERSION_2 = (3, 0, 9)
+"""The first feature set whose differences have format 2."""
+
+
+class _InputError(Exception):
+    """An input is missing or is not valid XML."""
+
+
+@tool_program(TOOL)
+def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """print a difference and return 1, or nothing and 0; with -p, print the patched document."""
+    try:
+        old = _read_input(context, parsed, "first", "original", "original-string", stdin="stdin" in parsed)
+        new = _read_input(context, parsed, "second", "patch" if "patch" in parsed else "new", "new-string")
+    except _InputError as error:
+        return context.fail(f"Could not parse the {error} XML fragment", _DATA)
+    if "patch" in parsed:
+        return _patch(context, old, new)
+    patch = _compare(old, new, parsed)
+    if patch is None:
+        return 0
+    context.out(write_xml(patch, own_writer=True))
+    return 1
+
+
+def _read_input(
+    context: ProgramContext, parsed: ParsedArgs, which: str, file: str, text: str, *, stdin: bool = False
+) -> Element:
+    try:
+        if text in parsed:
+            return parse_xml(parsed.get(text))
+        if stdin:
+            return parse_xml(context.stdin)
+        return parse_xml(context.files.read(context.resolve_path(parsed.get(file))))
+    except (OSError, CibError):
+        raise _InputError(which) from None
+
+
+def _compare(old: Element, new: Element, parsed: ParsedArgs) -> Element | None:
+    release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdigit())
+    if release < _VERSION_2 and old != new:
+        raise Unsupported("comparing CIBs with a feature set older than 3.0.9", old.tag, "")
+    patch = create_patchset(old, new, versions="no-version" not in parsed)
+    if patch is None or "cib" not in parsed:
+        return patch
+    return patch.with_attributes({"digest": versioned_digest(new)})
+
+
+def _patch(context: ProgramContext, old: Element, patch: Element) -> int:
+    wanted = source_version(patch)
+    try:
+        if wanted is not None and wanted != _get_version(old):
+            raise PatchError("version")
+        context.out(write_xml(apply_patchset(old, patch), own_writer=True))
+    except PatchError:
+        return context.fail("Could not apply patch: Application of update diff failed", 1)
+    return 0
+
+
+def _get_version(root: Element) -> tuple[int, int, int]:
+    admin_epoch, epoch, num_updates = (int(root.get(name) or 0) for name in ("admin_epoch", "epoch", "num_updates"))
+    return admin_epoch, epoch, num_updates

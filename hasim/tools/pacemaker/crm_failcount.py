@@ -1,0 +1,96 @@
+"""`crm_failcount`: shows and deletes the fail count of a resource on a node."""
+
+from __future__ import annotations
+
+import re
+
+from hasim.cib import INFINITY, Cib
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cib.duration import parse_duration
+from hasim.cib.score import add, parse_score
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.programs.registry import run_program
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs
+from hasim.tools.common.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id
+
+TOOL = ToolSpec(
+    "crm_failcount",
+    "Query and clear fail counts.",
+    (
+        Option("query", "G", "query", help="show the fail count"),
+        Option("delete", "D", "delete", help="clear the fail count"),
+        Option("resource", "r", "resource", OptionArity.VALUE, help="resource name"),
+        Option("node", "N", "node", OptionArity.VALUE, help="node name"),
+        Option("operation", "n", "operation", OptionArity.VALUE, help="apply only to this operation"),
+        Option("interval", "I", "interval", OptionArity.VALUE, help="interval of the operation selected with -n"),
+        Option(
+            "update", "v", "update", OptionArity.VALUE, help="set the fail count; only 0 is allowed (same as --delete)"
+        ),
+        Option("quieter", "Q", "", help="print only the value"),
+        *(QUIET, VERBOSE, VERSION, HELP),
+    ),
+    parser_style=ParserStyle.SCRIPT,
+)
+
+
+@tool_program(TOOL)
+def crm_failcount(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """query or delete a fail count."""
+    delete = "delete" in parsed or parsed.get("update") == "0"
+    if "update" in parsed and parsed.get("update") != "0":
+        context.err("warning: ignoring deprecated option '-v' with nonzero value\n")
+    node = parsed.get("node") or context.node
+    error = _report_usage_error(parsed, node, delete)
+    if error:
+        context.out(TOOL.usage)
+        return context.fail(f"error: {error}", 64)
+    return _delete(context, parsed, node) if delete else _query(context, parsed, node)
+
+
+def _report_usage_error(parsed: ParsedArgs, node: str, delete: bool) -> str:
+    if not delete and "query" not in parsed:
+        return "must specify a command"
+    if not parsed.get("resource"):
+        return "resource name required"
+    return "" if node else "node name required"
+
+
+def _query(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
+    resource, operation = parsed.get("resource"), parsed.get("operation")
+    ending = f"#{operation}_{parse_duration(parsed.get('interval') or '0')}" if operation else ""
+    try:
+        cib = context.cluster.query()
+    except NotConnectedError as error:
+        return context.fail(f"crm_attribute: Could not connect to the CIB: {error.reason}", 102)
+    id = find_node_id(cib, node)
+    if id is None:
+        context.err(f"crm_attribute: Could not map name={node} to a UUID\n")
+        context.out(f"scope=status  name=fail-count-{resource}{ending} value=\n")
+        return 0
+    exact = operation or any(
+        node_state.id == id and node_state.get("uname") == node for node_state in cib.status.all("node_state")
+    )
+    total = _sum_failcounts(cib, id, resource, ending) if exact else 0
+    value = "INFINITY" if total >= INFINITY else str(total)
+    quiet = "quiet" in parsed or "quieter" in parsed
+    context.out(f"{value}\n" if quiet else f"scope=status  name=fail-count-{resource}{ending} value={value}\n")
+    return 0
+
+
+def _sum_failcounts(cib: Cib, id: str, resource: str, ending: str) -> int:
+    pattern = re.compile(re.escape(f"fail-count-{resource}") + (re.escape(ending) if ending else "(#.+)?"))
+    total = 0
+    for match in AttributeLocation("status", id).find_pairs(cib):
+        if pattern.fullmatch(match.pair.get("name") or ""):
+            total = add(total, parse_score(match.value))
+    return total
+
+
+def _delete(context: ProgramContext, parsed: ParsedArgs, node: str) -> int:
+    words = ["--cleanup", "-N", node, "-r", parsed.get("resource")]
+    if parsed.get("operation"):
+        words += ["-n", parsed.get("operation")]
+    if parsed.get("interval"):
+        words += ["-I", parsed.get("interval")]
+    return run_program(context, "crm_resource", words)

@@ -1,0 +1,143 @@
+"""`crm_shadow`: manages shadow configurations, which are copies of the CIB for trying changes.
+
+Each copy is a file. While the variable CIB_shadow names one, the tools work on it instead of the cluster. The real tool
+starts a new shell with this variable unless -b is given; here it always prints how to set the variable, as with -b.
+"""
+
+from __future__ import annotations
+
+from hasim.cib import Cib, write_xml
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cib.edits.patchset import create_patchset
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.common.shadow_cib import get_active_shadow, get_shadow_path
+from hasim.tools.common.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.common.version import get_feature_set, get_newest_schema
+
+_VALUE = OptionArity.VALUE
+TOOL = ToolSpec(
+    "crm_shadow",
+    "Test changes on a copy of the configuration.",
+    (
+        Option("which", "w", "which", help="show the name of the active shadow copy"),
+        Option("display", "p", "display", help="show the contents of the active shadow copy"),
+        Option("diff", "d", "diff", help="show how the shadow copy differs from the live configuration"),
+        Option("file", "F", "file", help="show the path of the shadow copy"),
+        Option("create", "c", "create", _VALUE, help="create a shadow copy with this name"),
+        Option("create-empty", "e", "create-empty", _VALUE, help="create an empty shadow copy with this name"),
+        Option("commit", "C", "commit", _VALUE, help="replace the live configuration with a shadow copy (with -f)"),
+        Option("delete", "D", "delete", _VALUE, help="delete a shadow copy (with -f)"),
+        Option("reset", "r", "reset", _VALUE, help="re-create a shadow copy from the live configuration"),
+        Option("switch", "s", "switch", _VALUE, help="switch to another shadow copy"),
+        Option("force", "f", "force", help="force the action"),
+        Option("batch", "b", "batch", help="do not start a new shell (always the case in hasim)", idle=True),
+        Option("all", "a", "all", help="also commit the status section (with -C)"),
+        Option("validate-with", "v", "validate-with", _VALUE, help="schema to use (with -e)"),
+        *(VERBOSE, VERSION, HELP),
+        *make_unsupported_options("E", "edit"),
+    ),
+    parser_style=ParserStyle.C,
+)
+_COMMANDS = ("which", "display", "diff", "file", "create", "create-empty", "commit", "delete", "reset", "switch")
+_DANGER = (
+    "The supplied command is considered dangerous.  To prevent accidental destruction of the cluster,"
+    " the --force flag is required in order to proceed."
+)
+_UNSET = (
+    "Please remember to unset the CIB_shadow variable by pasting the following into your shell:\n  unset CIB_shadow\n"
+)
+_USAGE, _EXISTS, _MISSING = 64, 73, 105
+
+
+@tool_program(TOOL, shadowed=False)
+def crm_shadow(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """run the last command on the line."""
+    command, name = next(((name, value or "") for name, value in reversed(parsed.given) if name in _COMMANDS), ("", ""))
+    if not command:
+        context.err(TOOL.usage)
+        return _USAGE
+    if command in ("commit", "delete") and "force" not in parsed:
+        return context.fail(_DANGER, _USAGE)
+    try:
+        if command in ("which", "display", "diff", "file"):
+            return _query(context, command)
+        return _change(context, parsed, command, name)
+    except NotConnectedError as error:
+        return context.fail(f"Could not connect to CIB: {error.reason}", 102)
+
+
+def _query(context: ProgramContext, command: str) -> int:
+    name = get_active_shadow(context)
+    if not name:
+        return context.fail("No active shadow configuration defined", _MISSING)
+    path = get_shadow_path(context, name)
+    if command in ("which", "file"):
+        context.out(f"{name if command == 'which' else path}\n")
+        return 0
+    if not context.files.exists(path):
+        return _report_missing_file(context, name)
+    shadow = Cib.parse(context.files.read(path))
+    if command == "display":
+        context.out(write_xml(shadow.root, own_writer=True))
+        return 0
+    patch = create_patchset(context.cluster.query().root, shadow.root)
+    if patch is not None:
+        context.out(write_xml(patch, own_writer=True))
+    return 0 if patch is None else 1
+
+
+def _report_missing_file(context: ProgramContext, name: str) -> int:
+    return context.fail(f"Could not access shadow instance '{name}': No such file or directory", _MISSING)
+
+
+def _change(context: ProgramContext, parsed: ParsedArgs, command: str, name: str) -> int:
+    path = get_shadow_path(context, name)
+    exists = context.files.exists(path)
+    if command in ("create", "create-empty"):
+        if exists and "force" not in parsed:
+            return context.fail(
+                f"A shadow instance '{name}' already exists.\n  To prevent accidental destruction of the cluster,"
+                " the --force flag is required in order to proceed.",
+                _EXISTS,
+            )
+        return _create(context, parsed, name, empty=command == "create-empty")
+    if command == "reset":
+        return _create(context, parsed, name, empty=False) if exists else _report_missing_file(context, name)
+    if command == "delete":
+        if exists:
+            context.files.remove(path)
+        context.out(_UNSET)
+        return 0
+    if not exists:
+        return _report_missing_file(context, name)
+    if command == "commit":
+        return _commit(context, parsed, path)
+    return _set_up(context, name, "To switch to the named shadow instance, paste")
+
+
+def _create(context: ProgramContext, parsed: ParsedArgs, name: str, *, empty: bool) -> int:
+    if empty:
+        schema = parsed.get("validate-with") or get_newest_schema(context.dialect)
+        cib = Cib.empty(get_feature_set(context.dialect), schema)
+        context.out(f"Created new {schema} configuration\n")
+    else:
+        cib = context.cluster.query()
+    context.files.write(get_shadow_path(context, name), cib.text())
+    return _set_up(context, name, "A new shadow instance was created.  To begin using it paste")
+
+
+def _set_up(context: ProgramContext, name: str, words: str) -> int:
+    context.out(f"Setting up shadow instance\n{words} the following into your shell:\n")
+    context.out(f"  CIB_shadow={name} ; export CIB_shadow\n")
+    return 0
+
+
+def _commit(context: ProgramContext, parsed: ParsedArgs, path: str) -> int:
+    shadow, cib = Cib.parse(context.files.read(path)), context.cluster.query()
+    changed = cib.edit(cib.configuration, shadow.configuration)
+    if "all" in parsed:
+        changed = changed.edit(changed.status, shadow.status)
+    context.cluster.replace(changed, client="crm_shadow", user=context.user)
+    context.out(_UNSET)
+    return 0

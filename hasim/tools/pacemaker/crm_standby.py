@@ -1,0 +1,71 @@
+"""`crm_standby`: shows whether a node is in standby, and puts it into standby or back."""
+
+from __future__ import annotations
+
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.programs.registry import run_program
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs
+from hasim.tools.common.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.pacemaker.attribute_store import AttributeLocation, find_node_id, get_stored_value
+
+TOOL = ToolSpec(
+    "crm_standby",
+    "Put nodes in standby or take them out of it.",
+    (
+        Option("query", "G", "query", help="show the setting (the default)", idle=True),
+        Option("update", "v", "update", OptionArity.VALUE, help="set standby to on or off"),
+        Option("delete", "D", "delete", help="remove the setting"),
+        Option("node", "N", "node", OptionArity.VALUE, help="node name (default: the local node)"),
+        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="lifetime: forever or reboot"),
+        Option("quieter", "Q", "", help="print only the value"),
+        Option("set-name", "s", "set-name", OptionArity.VALUE, help="ID of the attribute set"),
+        Option("id", "i", "id", OptionArity.VALUE, help="ID of the attribute"),
+        *(QUIET, VERBOSE, VERSION, HELP),
+    ),
+    parser_style=ParserStyle.SCRIPT,
+    usage_status=1,
+)
+
+
+@tool_program(TOOL)
+def crm_standby(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """call crm_attribute for the attribute standby; without a command, show it."""
+    node = parsed.get("node") or context.node
+    if not node:
+        context.err("error: Could not connect to controller: Connection refused\n")
+        return context.fail("crm_attribute: Could not map name=-n to a UUID", 105)
+    words = ["-n", "standby", "-N", node]
+    words += [f"--set-name={parsed.get('set-name')}"] if "set-name" in parsed else []
+    words += ["-q"] if "quiet" in parsed or "quieter" in parsed else []
+    if "lifetime" in parsed:
+        words += ["-l", parsed.get("lifetime")]
+    if "update" in parsed:
+        words += [f"--id={parsed.get('id')}"] if "id" in parsed else []
+        default = [] if "lifetime" in parsed else ["-l", "forever"]
+        return run_program(context, "crm_attribute", [*words, *default, "-v", parsed.get("update")])
+    if "delete" in parsed:
+        return _delete(context, words, "lifetime" in parsed)
+    default = [] if "lifetime" in parsed else _build_query_options(context, node)
+    return run_program(context, "crm_attribute", [*words, *default, "-G"])
+
+
+def _delete(context: ProgramContext, words: list[str], single: bool) -> int:
+    """Delete the setting; without a lifetime both the permanent and the transient one, ignoring errors."""
+    if single:
+        return run_program(context, "crm_attribute", [*words, "-D"])
+    for lifetime in ("forever", "reboot"):
+        run_program(context, "crm_attribute", [*words, "-D", "-l", lifetime])
+    return 0
+
+
+def _build_query_options(context: ProgramContext, node: str) -> list[str]:
+    """Build the options that query the permanent setting if it exists, else the transient one (default: off)."""
+    try:
+        cib = context.cluster.query()
+    except NotConnectedError:
+        return ["-l", "forever"]
+    place = AttributeLocation("nodes", find_node_id(cib, node) or "")
+    if get_stored_value(place, cib, "standby") is not None:
+        return ["-l", "forever"]
+    return ["-l", "reboot", "-d", "off"]

@@ -1,0 +1,142 @@
+"""`crm_verify`: checks whether a configuration is valid.
+
+It prints nothing for a valid one. One -V shows errors, two also warnings. Of the scheduler's warnings about the state
+of the nodes, only those about nodes that will be fenced are modelled.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from hasim.cib import Cib, CibError, Dialect, parse_xml
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.scheduler.decision import schedule
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs
+from hasim.tools.common.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.crm.language.duration import parse_milliseconds
+from hasim.tools.pacemaker.verify_config import verify_configuration
+
+MORE_WORDS = replace(VERBOSE, help="show errors; repeat to also show warnings", idle=False)
+TOOL = ToolSpec(
+    "crm_verify",
+    "Check a configuration for errors.",
+    (
+        Option("live", "L", "live-check", help="check the live CIB, or the file named by CIB_file"),
+        Option("file", "x", "xml-file", OptionArity.VALUE, help="check a file"),
+        Option("text", "X", "xml-text", OptionArity.VALUE, help="check this XML"),
+        Option("pipe", "p", "xml-pipe", help="check the XML from standard input"),
+        Option("save", "S", "save-xml", OptionArity.VALUE, help="write the checked XML to a file"),
+        *(MORE_WORDS, VERSION, HELP, *PLAIN_FORMAT),
+    ),
+    errors_apart=True,
+)
+
+
+_UNCHECKED = (
+    "Schema validation of configuration is disabled (enabling is encouraged and prevents common misconfigurations)"
+)
+
+
+class _InputError(Exception):
+    """There is no configuration to check; has the error text and the exit status."""
+
+    def __init__(self, text: str, status: int) -> None:
+        super().__init__(text)
+        self.text = text
+        self.status = status
+
+
+@tool_program(TOOL)
+def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """check a configuration; the exit status is 0 if it is valid, else 78."""
+    try:
+        cib = _read_cib(context, parsed)
+    except NotConnectedError:
+        return context.fail("crm_verify: Live CIB query failed: Transport endpoint is not connected", 102)
+    except _InputError as problem:
+        return context.fail(f"crm_verify: {problem.text}", problem.status)
+    if parsed.get("save"):
+        context.files.write(context.resolve_path(parsed.get("save")), cib.text())
+    if cib.root.get("validate-with") is None:
+        context.err(f"{_UNCHECKED}\n")
+    lines, status = verify(cib, context.dialect, int(context.now))
+    _report(context, lines, status, parsed.count("verbose"))
+    return status
+
+
+def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
+    if "live" in parsed:
+        return context.cluster.query()
+    if "pipe" in parsed:
+        text = context.stdin
+    elif parsed.get("text"):
+        text = parsed.get("text")
+    elif parsed.get("file"):
+        name = parsed.get("file")
+        try:
+            text = context.files.read(context.resolve_path(name))
+            parse_xml(text)
+        except (OSError, CibError):
+            raise _InputError(f"Couldn't parse input file: {name}", 1) from None
+    else:
+        raise _InputError("No configuration source specified.  Use --help for usage information.", 1)
+    try:
+        parse_xml(text)
+    except CibError:
+        raise _InputError(f"Couldn't parse input string: {text}", 1) from None
+    try:
+        return Cib.parse(text)
+    except CibError:
+        reason = "This tool can only check complete configurations (i.e. those starting with <cib>)."
+        raise _InputError(reason, 76) from None
+
+
+def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
+    """Return the output of ``crm_verify -VV``, including any verdict, and the exit status."""
+    lines, status = verify_configuration(cib, dialect)
+    if status or cib.root.first("status") is None:
+        return lines, status
+    duplicates = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
+    if duplicates:
+        verdict = "Errors found during check: config not valid"
+        lines += [_format_line("is_op_dup", "error", text, dialect) for text in duplicates]
+        return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
+    to_delete = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
+    if not to_delete:
+        return lines, status
+    fencer = "pe_fence_node" if dialect.has_early_daemons else "schedule_fencing"
+    lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
+    verdict = "Warnings found during check: config may not be valid"
+    return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
+
+
+def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
+    """Report recurring operations that repeat the name and interval of an earlier one in the same primitive."""
+    for primitive in (element for element in cib.resources.walk() if element.tag == "primitive"):
+        seen: dict[tuple[str | None, int], str] = {}
+        for operation in (
+            operation for operations in primitive.all("operations") for operation in operations.all("op")
+        ):
+            key = operation.get("name"), parse_milliseconds(operation.get("interval"))
+            if key[1] > 0 and key in seen:
+                reason = "do not use same name and interval combination more than once per resource"
+                yield f"Operation {operation.id} is duplicate of {seen[key]} ({reason})"
+            seen.setdefault(key, operation.id)
+
+
+def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
+    if dialect.has_early_messages:
+        return f"{level:>8}: {function}:\t{text}"
+    return f"({function}) \t{level}: {text}"
+
+
+def _report(context: ProgramContext, lines: list[str], status: int, verbosity: int) -> None:
+    issues, verdict = (lines[:-1], lines[-1:]) if status else (lines, [])
+    validator = ("element ", "Entity: ", "Relax-NG ")  # errors of the XML library are always shown
+    shown = [
+        line for line in issues if verbosity > 1 or line.startswith(validator) or (verbosity and "warning:" not in line)
+    ]
+    hint = ["-V may provide more details"] if status and not verbosity else []
+    context.err("".join(line + "\n" for line in [*shown, *verdict, *hint]))

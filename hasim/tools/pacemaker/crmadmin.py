@@ -1,0 +1,121 @@
+"""`crmadmin`: shows the DC, the states of controllers and of pacemakerd, and the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from hasim.cib import Element, Unsupported
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.scheduler.model import NodeKind
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.common.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.common.working_set import unpack_working_set
+
+TOOL = ToolSpec(
+    "crmadmin",
+    "Query the status of the cluster's controllers.",
+    (
+        Option("dc", "D", "dc_lookup", help="show the Designated Controller (DC)"),
+        Option("status", "S", "status", OptionArity.VALUE, help="show the state of a node's controller"),
+        Option("nodes", "N", "nodes", OptionArity.MAYBE, help="list all nodes, or the nodes of one type"),
+        Option("pacemakerd", "P", "pacemakerd", help="show the state of the local pacemakerd"),
+        Option(
+            "timeout",
+            "t",
+            "timeout",
+            OptionArity.VALUE,
+            help="maximum time to wait (hasim responds immediately)",
+            idle=True,
+        ),
+        Option("bash", "B", "bash-export", help="print shell export commands (with -N)"),
+        *(QUIET, VERBOSE, VERSION, HELP, *FORMAT),
+        *make_unsupported_options("i=", "ipc-name="),
+    ),
+)
+_COMMANDS = ("dc", "status", "nodes", "pacemakerd")
+
+
+@tool_program(TOOL)
+def crmadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """run the last command on the line."""
+    commands = [name for name, _ in parsed.given if name in _COMMANDS]
+    if not commands:
+        return context.fail("error: Must specify a command option", 64)
+    try:
+        return _run(context, commands[-1], parsed)
+    except NotConnectedError:
+        return _report_not_connected(context, "launcher" if commands[-1] == "pacemakerd" else "controller")
+
+
+def _report_not_connected(context: ProgramContext, daemon: str) -> int:
+    if context.dialect.has_early_messages:
+        return context.fail("Could not connect to CRMd: Transport endpoint is not connected", 1)
+    context.err(f"error: Could not connect to {daemon}: Connection refused\n")
+    return context.fail("error: Command failed: Connection refused", 102)
+
+
+def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
+    if command == "dc":
+        dc = context.cluster.designated_controller()
+        context.out(f"{'' if 'quiet' in parsed else 'Designated Controller is: '}{dc or 'not yet elected'}\n")
+        parsed.content.append(Element("dc", {"node_name": dc}))
+    elif command == "status":
+        return _show_status(context, parsed)
+    elif command == "pacemakerd":
+        _show_pacemakerd(context, parsed)
+    else:
+        _show_nodes(context, parsed)
+    return 0
+
+
+def _show_pacemakerd(context: ProgramContext, parsed: ParsedArgs) -> None:
+    launcher = context.cluster.launcher()
+    if launcher is None:
+        raise Unsupported("crmadmin --pacemakerd on a Pacemaker Remote node")
+    date = context.format_iso_date(launcher.checked)
+    state = "shutting_down" if "shutting down" in launcher.state else "running"
+    line = f"Status of pacemakerd: '{launcher.state}' (last updated {date})"
+    context.out(f"{state if 'quiet' in parsed else line}\n")
+    attributes = {"sys_from": "pacemakerd", "state": state, "last_updated": date}
+    parsed.content.append(Element("pacemakerd", attributes))
+
+
+def _show_status(context: ProgramContext, parsed: ParsedArgs) -> int:
+    node = parsed.get("status")
+    state = context.cluster.controller_state(node)
+    parsed.content.append(Element("crmd", {"node_name": node, "state": state, "result": "ok"}))
+    if "quiet" in parsed:
+        context.out(f"{state}\n")
+    elif context.dialect.has_early_messages:
+        context.out(f"Status of crmd@{node}: {state} (ok)\n")
+    else:
+        context.out(f"Controller on {node} in state {state}: ok\n")
+    return 0
+
+
+def _show_nodes(context: ProgramContext, parsed: ParsedArgs) -> None:
+    wanted = (parsed.get("nodes") or "all").split(",")
+    selected = [node for node in _list_nodes(context) if "all" in wanted or node[0] in wanted]
+    for kind, name, id in selected:
+        if "bash" in parsed:
+            context.out(f"export {name}={id}\n")
+        elif "quiet" in parsed:
+            context.out(f"{name}\n")
+        else:
+            context.out(f"{kind} node: {name} ({id})\n")
+    if not selected:
+        context.out("No nodes configured\n")
+    nodes = (Element("node", {"type": kind, "name": name, "id": id}) for kind, name, id in selected)
+    parsed.content.append(Element("nodes", {}, tuple(nodes)))
+
+
+def _list_nodes(context: ProgramContext) -> Iterator[tuple[str, str, str]]:
+    """Return the kind, name and id of every node in the configuration, including remote and guest nodes."""
+    cluster = unpack_working_set(context.cluster.query(), int(context.now), context.dialect)
+    words = {NodeKind.CLUSTER: "cluster", NodeKind.GUEST: "guest", NodeKind.REMOTE: "remote"}
+    kinds = {node.id: words[node.kind] for node in cluster.nodes}
+    listed = [(node.get("uname") or node.id, node.id) for node in context.cluster.query().nodes.all("node")]
+    ids = {id for _, id in listed}
+    listed += [(node.name, node.id) for node in cluster.nodes if node.id not in ids and node.is_remote]
+    return ((kinds.get(id, "cluster"), name, id) for name, id in listed)

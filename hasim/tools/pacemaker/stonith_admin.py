@@ -1,0 +1,282 @@
+"""`stonith_admin`: shows fence devices and the fencing history, and fences nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from hasim.cib import Element, Unsupported
+from hasim.cib.cluster_connection import NotConnectedError
+from hasim.cib.duration import parse_duration
+from hasim.cluster.fencing.client import FencerClient
+from hasim.cluster.fencing.state import FencePhase
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.common.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.common.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.crm.language.agents import list_agent_names
+from hasim.tools.pacemaker.fencing_history import build_fencing_element, format_fencing_event, get_fencing_history
+from hasim.tools.runtime.live_access import require_node_context
+
+TOOL = ToolSpec(
+    "stonith_admin",
+    "Manage fence devices and fence nodes.",
+    (
+        Option("list", "l", "list", OptionArity.VALUE, help="list the devices that can fence this host"),
+        Option("list-registered", "L", "list-registered", help="list the registered devices"),
+        Option("list-installed", "I", "list-installed", help="list the installed fence agents"),
+        Option(
+            "list-targets", "s", "list-targets", OptionArity.VALUE, help="list the hosts that this device can fence"
+        ),
+        Option("query", "Q", "query", OptionArity.VALUE, help="check whether this device works"),
+        Option(
+            "history",
+            "H",
+            "history",
+            OptionArity.VALUE,
+            help="show the last successful fencing of this host ('*' for any); -V shows all",
+        ),
+        Option("last", "h", "last", OptionArity.VALUE, help="show when this host was last fenced"),
+        Option("fence", "F", "fence", OptionArity.VALUE, help="power off this host"),
+        Option("unfence", "U", "unfence", OptionArity.VALUE, help="unfence this host"),
+        Option("reboot", "B", "reboot", OptionArity.VALUE, help="reboot this host"),
+        Option("confirm", "C", "confirm", OptionArity.VALUE, help="confirm manually that this host is down"),
+        Option("cleanup", "c", "cleanup", help="clear the history (with --history)"),
+        Option("timeout", "t", "timeout", OptionArity.VALUE, help="timeout in seconds (default: 120)"),
+        Option(
+            "delay", "y", "delay", OptionArity.VALUE, help="delay in seconds before fencing; -1 disables all delays"
+        ),
+        Option(
+            "tolerance",
+            "",
+            "tolerance",
+            OptionArity.VALUE,
+            help="skip fencing if it succeeded within this many seconds",
+        ),
+        Option("tag", "T", "tag", OptionArity.VALUE, help="name that identifies the client"),
+        *(replace(QUIET, idle=True), replace(VERBOSE, help="show the full history", idle=False), VERSION, HELP),
+        Option(
+            "broadcast", "b", "broadcast", help="collect the history from all nodes first (with --history)", idle=True
+        ),
+        Option("as-node-id", "n", "as-node-id", help="specify the host by its node ID (with --last)"),
+        Option("metadata", "M", "metadata", help="report whether the agent is missing (its metadata is not simulated)"),
+        Option("validate", "K", "validate", help="report whether the agent is missing (its metadata is not simulated)"),
+        Option("agent", "a", "agent", OptionArity.VALUE, help="fence agent (with -M or -K)"),
+        *FORMAT,
+        *make_unsupported_options("html-cgi", "html-stylesheet=", "html-title="),
+        *make_unsupported_options(
+            "R=", "register=", "D=", "deregister=", "r=", "register-level=", "d=", "deregister-level="
+        ),
+        *make_unsupported_options("o=", "option=", "e=", "env-option=", "v=", "device=", "i=", "index="),
+    ),
+    refused_forms=("html",),
+)
+_USAGE, _NOT_CONNECTED, _NO_DEVICE, _TIMED_OUT = 64, 102, 105, 124
+
+
+@tool_program(TOOL)
+def stonith_admin(context: ProgramContext, parsed: ParsedArgs) -> int:
+    """run the last command on the line."""
+    command = next((name for name, _ in reversed(parsed.given) if name in (*_COMMANDS, *_WITHOUT_FENCER)), "")
+    if not command:
+        context.err(TOOL.usage)
+        return _USAGE
+    return _run(context, command, parsed)
+
+
+def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
+    access = context.cluster
+    if command in _WITHOUT_FENCER:
+        return _WITHOUT_FENCER[command](context, parsed)
+    try:
+        if not isinstance(access, FencerClient):
+            raise NotConnectedError("fenced")
+        return _COMMANDS[command](context, access, parsed)
+    except NotConnectedError as error:
+        if command in _ACTIONS:
+            doing = f"{'unfence' if command == 'unfence' else 'fence'} {parsed.get(command)}"
+            return context.fail(f"stonith_admin: Couldn't {doing}: {error.reason}", _NOT_CONNECTED)
+        return context.fail(f"Could not connect to fencer: {error.reason}", _NOT_CONNECTED)
+
+
+def _print_counted(
+    context: ProgramContext, parsed: ParsedArgs, names: list[str], noun: str, title: str, *, item: str = "device"
+) -> int:
+    """Print a list and its length. In XML output each line is an element ``item`` with the name `item`."""
+    for name in names:
+        context.out(f"{name}\n")
+    context.out(f"{len(names)} {noun}{'' if len(names) == 1 else 's'} found\n")
+    attributes = {"name": item} if item else {}
+    _print_list(parsed, title, [Element("item", attributes, (), name) for name in names])
+    return 0
+
+
+def _print_list(parsed: ParsedArgs, title: str, elements: list[Element]) -> None:
+    parsed.content.append(Element("list", {"name": title, "count": str(len(elements))}, tuple(elements)))
+
+
+def _get_fence_agents() -> list[str]:
+    return [name.removeprefix("stonith:") for name in list_agent_names() if name.startswith("stonith:")]
+
+
+def _list_installed(context: ProgramContext, parsed: ParsedArgs) -> int:
+    return _print_counted(context, parsed, _get_fence_agents(), "fence device", "installed fence devices")
+
+
+def _show_metadata(context: ProgramContext, parsed: ParsedArgs) -> int:
+    return _query_agent(context, parsed, "Can't get fence agent meta-data: No such device\n", context.err)
+
+
+def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
+    agent = parsed.get("agent")
+    missing = f"Validation of {agent} failed\nAgent {agent} not found\n"
+    output = Element("output", {"source": "stderr"}, (), f"Agent {agent} not found")
+    command = Element("command", {"code": "-2"}, (output,))
+    status = _query_agent(context, parsed, missing, context.out)
+    if status == _NO_DEVICE:
+        parsed.content.append(Element("validate", {"agent": agent, "valid": "false"}, (command,)))
+    return status
+
+
+def _query_agent(context: ProgramContext, parsed: ParsedArgs, missing: str, say: Callable[[str], None]) -> int:
+    """Answer a query about a fence agent: fails for an unknown one; the texts of known ones are not included here."""
+    agent = parsed.get("agent")
+    if not agent:
+        return context.fail(f"Please specify an agent to query using -a,--agent [value]\n{TOOL.usage}", _USAGE)
+    if agent in _get_fence_agents():
+        raise Unsupported(f"the metadata of the fence agent {agent}", "command", "agent")
+    say(missing)
+    return _NO_DEVICE
+
+
+def _list_registered(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    return _print_counted(context, parsed, access.fence_devices(), "fence device", "registered fence devices")
+
+
+def _list(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    devices = access.fence_devices(parsed.get("list"))
+    return _print_counted(context, parsed, devices, "fence device", "registered fence devices")
+
+
+def _list_targets(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    targets = access.fence_targets(parsed.get("list-targets"))
+    if targets is None:
+        return context.fail("Couldn't list targets: No such device", _NO_DEVICE)
+    return _print_counted(context, parsed, targets, "fence target", "fence targets", item="")
+
+
+def _query(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    problem = access.fence_device_problem(parsed.get("query"))
+    return _NO_DEVICE if problem is None else 1 if problem else 0
+
+
+def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    name = parsed.get("history")
+    target = "" if name == "*" else name
+    if "cleanup" in parsed:
+        access.clear_fence_history(target)
+        context.out("" if "quiet" in parsed else f"cleaning up fencing-history for node {name}\n")
+        return 0
+    operations = access.fence_history(target)
+    history = get_fencing_history(context, full=True)
+    if "broadcast" in parsed and "quiet" not in parsed:
+        context.out("gather fencing-history from all nodes\n")
+    done = [operation for operation in operations if operation.phase is FencePhase.DONE]
+    last = "verbose" not in parsed
+    shown = done[:1] if last else operations
+    if parsed.get("output-as") == "xml":
+        _print_list(parsed, "fencing history", [build_fencing_element(history, operation) for operation in shown])
+        return 0
+    if "quiet" in parsed:
+        text = f"{access.sim.start + done[0].completed // 1000}\n" if done else ""
+        context.out(f"{text}0 events found\n")
+        return 0
+    lines = [format_fencing_event(operation, history.date(operation), last=last) for operation in shown]
+    return _print_counted(context, parsed, lines, "event", "fencing history")
+
+
+def _show_last(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    name = parsed.get("last")
+    if "as-node-id" in parsed:
+        name = next((member.name for member in context.cluster.members() if str(member.node_id) == name), name)
+    done = [
+        operation
+        for operation in access.fence_history(name)
+        if operation.phase is FencePhase.DONE and operation.action != "on"
+    ]
+    if not done:
+        context.out(f"Node {parsed.get('last')} has never been fenced\n")
+    else:
+        moment = context.format_ctime(access.sim.start + done[0].completed / 1000)
+        context.out(f"Node {parsed.get('last')} last fenced at: {moment}\n")
+        date = get_fencing_history(context, full=True).date(done[0])
+        parsed.content.append(Element("last-fenced", {"target": parsed.get("last"), "when": date}))
+    return 0
+
+
+def _get_client_name(context: ProgramContext, parsed: ParsedArgs) -> str:
+    return f"{parsed.get('tag', 'stonith_admin')}.{require_node_context(context).machine.processes.next_pid}"
+
+
+def _parse_time(parsed: ParsedArgs, name: str, default: str) -> int:
+    """Return the value of a time option in ms, where a number without a unit means seconds; -1 stays -1."""
+    text = parsed.get(name, default)
+    if text == "-1":
+        return -1
+    number = parse_duration(text)
+    if number is None:
+        raise Unsupported(f"the time {text!r}", "command", name)
+    return number
+
+
+def _fence(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    """Request fencing, and wait for its result."""
+    command = next(name for name, _ in reversed(parsed.given) if name in _ACTIONS)
+    target = parsed.get(command)
+    timeout = _parse_time(parsed, "timeout", "120")
+    number = access.request_fencing(
+        target,
+        _ACTIONS[command],
+        _get_client_name(context, parsed),
+        timeout=timeout,
+        delay=_parse_time(parsed, "delay", "0"),
+        tolerance=_parse_time(parsed, "tolerance", "0"),
+    )
+    require_node_context(context).wait_until(lambda: _is_finished(access, number), timeout * 2 / 1000)
+    ended = access.fencing(number)
+    if ended is None or not ended.ended:
+        return context.fail(f"stonith_admin: Couldn't fence {target}: Timer expired", _TIMED_OUT)
+    if ended.phase is FencePhase.DONE:
+        return 0
+    words = "No such device" if ended.errno == _NO_DEVICE else "No data available"
+    return context.fail(f"stonith_admin: Couldn't fence {target}: {words}", ended.errno)
+
+
+def _is_finished(access: FencerClient, number: str) -> bool:
+    operation = access.fencing(number)
+    return operation is None or operation.ended
+
+
+def _confirm(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
+    access.confirm_fencing(parsed.get("confirm"), _get_client_name(context, parsed))
+    return 0
+
+
+_ACTIONS = {"fence": "off", "unfence": "on", "reboot": "reboot"}
+_COMMANDS: dict[str, Callable[[ProgramContext, FencerClient, ParsedArgs], int]] = {
+    "list": _list,
+    "list-registered": _list_registered,
+    "list-targets": _list_targets,
+    "query": _query,
+    "history": _show_history,
+    "last": _show_last,
+    "fence": _fence,
+    "unfence": _fence,
+    "reboot": _fence,
+    "confirm": _confirm,
+}
+_WITHOUT_FENCER: dict[str, Callable[[ProgramContext, ParsedArgs], int]] = {
+    "list-installed": _list_installed,
+    "metadata": _show_metadata,
+    "validate": _validate,
+}
+"""Commands that do not need the fencer."""

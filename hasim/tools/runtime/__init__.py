@@ -1,0 +1,1 @@
+"""Execution of shell commands, agent scripts, and tools on a simulated node."""

@@ -1,0 +1,126 @@
+"""Fence agents run from the command line, such as ``fence_ipmilan -a ADDRESS -o status``."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from hasim.cib import Unsupported
+from hasim.cluster.fencing.agents import NO_PLUG, FenceAgent, FenceCall
+from hasim.cluster.fencing.catalog import FenceDependency, FenceEffect, classify_agent
+from hasim.cluster.fencing.devices import list_configured_devices
+from hasim.cluster.fencing.stubs import StubFenceAgent, find_fence_agent
+from hasim.cluster.support.agent_notices import find_missing_hardware
+from hasim.linux.machine import PowerState
+from hasim.linux.shell.state import CommandStreams
+from hasim.tools.crm.language.agents import get_packaged_agent
+
+if TYPE_CHECKING:
+    from hasim.tools.runtime.shell_runner import MachineHost
+
+_SHORT_OPTIONS = {
+    "a": "ip",
+    "o": "action",
+    "n": "plug",
+    "H": "plug",
+    "l": "username",
+    "p": "password",
+    "k": "identity_file",
+    "u": "ipport",
+    "d": "devices",
+    "L": "privlvl",
+    "A": "auth",
+    "c": "community",
+    "m": "method",
+    "t": "timeout",
+}
+"""The parameter that each short option with a value sets."""
+_SHORT_FLAGS = "Pqvxz46"
+_LONG_FLAGS = ("lanplus", "quiet", "verbose", "ssh", "ssl", "ssl_insecure", "ssl_secure", "notls", "use_sudo")
+_SUCCESS = {"on": "Powered ON", "off": "Powered OFF", "reboot": "Rebooted"}
+_POWERED_OFF = 2
+"""The exit status of the status action for a machine that is off."""
+
+
+def run_fence_agent(host: MachineHost, name: str, arguments: Sequence[str], streams: CommandStreams) -> int:
+    """Run a fence agent's status, list, monitor, on, off or reboot action, and return its exit status."""
+    if {"-h", "--help"} & set(arguments):
+        options = (f"   -{letter}, --{option.replace('_', '-')}=VALUE\n" for letter, option in _SHORT_OPTIONS.items())
+        streams.out(f"Usage:\n\t{name} [options]\nOptions that hasim accepts:\n{''.join(options)}")
+        return 0
+    agent, parameters = find_fence_agent(name, host.sim.stub_agents), _parse_options(name, arguments)
+    action, plug = parameters.get("action", "reboot"), parameters.get("plug") or parameters.get("port", "")
+    dependency, effect = classify_agent(name)
+    if agent is None or action not in (*_SUCCESS, "status", "monitor", "list", "list-status"):
+        raise Unsupported(f"{name} -o {action}")
+    if action != "monitor" and (effect is not FenceEffect.POWER or dependency is FenceDependency.SHARED_STORAGE):
+        raise Unsupported(f"{name} -o {action} on the command line")
+    host.mark_nonlocal()
+    call = FenceCall(host.sim, host.node, parameters, _find_target(host, name, plug, parameters), plug)
+    if (check := agent.monitor(call)).reason:
+        host.pause(check.after / 1000)
+        notice = find_missing_hardware(name, name, call)
+        streams.err(f"{check.reason}\n" + (f"hasim: {notice.describe()}\n" if notice else ""))
+        return 1
+    if action.startswith("list"):
+        streams.out(_format_list(host, name, agent, call, with_status=action == "list-status"))
+    if action in ("monitor", "list", "list-status"):
+        return 0
+    victim = agent.find_victim(call)
+    if not victim and isinstance(agent, StubFenceAgent) and (plug or dependency is FenceDependency.BMC):
+        raise Unsupported(f"a machine that is neither a node name nor in the pcmk_host_map of a {name} device")
+    if not victim:
+        streams.err(f"{NO_PLUG if plug else 'Failed: You have to enter plug number or machine identification'}\n")
+        return 1
+    if action == "status":
+        is_off = host.sim.machines[victim].power is PowerState.OFF
+        streams.out(f"Status: {'OFF' if is_off else 'ON'}\n")
+        return _POWERED_OFF if is_off else 0
+    host.pause(agent.plan_action(call, action).after / 1000)
+    if reason := host.run_once(name, lambda: agent.switch(call, action)):
+        streams.err(f"{reason}\n")
+    elif name not in ("fence_xvm", "fence_virt"):
+        streams.out(f"Success: {_SUCCESS[action]}\n")
+    return 1 if reason else 0
+
+
+def _parse_options(name: str, arguments: Sequence[str]) -> dict[str, str]:
+    """Return the parameters that the options set. Raises Unsupported for any other option."""
+    metadata, parameters, words = get_packaged_agent(f"stonith:{name}"), {}, iter(arguments)
+    for word in words:
+        option, equals, value = word.removeprefix("--").partition("=")
+        option = option.replace("-", "_")
+        if word.startswith("--") and metadata and option in metadata.parameters.keys() - {"help", "version"}:
+            parameters[option] = value if equals else "1" if option in _LONG_FLAGS else next(words, "")
+        elif word.startswith("-") and word[1:2] in _SHORT_OPTIONS:
+            parameters[_SHORT_OPTIONS[word[1]]] = word[2:] or next(words, "")
+        elif not word.startswith("-") or word[1:].strip(_SHORT_FLAGS):
+            raise Unsupported(f"{name} {word.partition('=')[0]}")
+    return parameters
+
+
+def _find_target(host: MachineHost, name: str, plug: str, parameters: dict[str, str]) -> str:
+    """Return the node that a plug or a BMC's address stands for, according to the configured fence devices."""
+    if plug in host.sim.nodes:
+        return plug
+    for device in list_configured_devices(host.sim, host.node):
+        settings = FenceCall(host.sim, host.node, device.parameters)
+        own = settings.get_parameter("plug", "port") if plug else settings.get_parameter("ip", "ipaddr")
+        targets = [node for node, alias in device.aliases.items() if alias == plug]
+        targets += device.hosts if len(device.hosts) == 1 and own == (plug or parameters.get("ip")) else ()
+        if device.type == name and targets and targets[0] in host.sim.nodes:
+            return targets[0]
+    return ""
+
+
+def _format_list(host: MachineHost, name: str, agent: FenceAgent, call: FenceCall, *, with_status: bool) -> str:
+    """List the machines, which are named after the nodes."""
+    lines = []
+    for number, node in enumerate((node for node in host.sim.nodes if node in agent.list_targets(call)), 1):
+        state = "off" if host.sim.machines[node].power is PowerState.OFF else "on"
+        if name in ("fence_xvm", "fence_virt"):
+            lines.append(f"{node:<32} 00000000-0000-4000-8000-{number:012d} {state}")
+        else:
+            entry = f"{number},{node}" if str(number) in agent.list_targets(call) else f"{node},"
+            lines.append(f"{entry},{state.upper()}" if with_status else entry)
+    return "".join(f"{line}\n" for line in lines)

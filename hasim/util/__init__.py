@@ -1,0 +1,1 @@
+"""General-purpose utilities that depend on no other part of hasim."""

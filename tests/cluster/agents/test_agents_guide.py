@@ -1,0 +1,62 @@
+"""The example of docs/how-to/extend.md works as it is printed."""
+
+from __future__ import annotations
+
+import re
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+
+GUIDE = Path(__file__).parents[3] / "docs" / "how-to/extend.md"
+PYTHON, TYPED = re.findall(r"(?ms)^```(?:python|bash)\n(.*?)^```", GUIDE.read_text(encoding="utf-8"))[:2]
+NAME = "ocf:lesson:Counter"
+
+
+@pytest.fixture(autouse=True)
+def _registered(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The documented class is defined, for as long as a test lasts."""
+    register = import_module("hasim.cluster.agents.base")
+    monkeypatch.setattr(register, "_agents", dict(register._agents))
+    exec(compile(PYTHON, str(GUIDE), "exec"), {})
+
+
+def test_what_is_typed_there_is_taken_and_runs_and_fails_over() -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false no-quorum-policy=ignore")
+    for line in TYPED.splitlines():
+        said = session.run("node1", line)
+        assert (said.exit, said.stderr) == (0, ""), line
+    session.settle()
+    running = session.running()
+    assert {*running} == {"c", "d"}
+    session.fault("power-off", node=running["c"][0])
+    session.settle()
+    assert [*session.running().values()] == [session.running()["c"]] * 2
+    assert session.running()["c"] != running["c"]
+
+
+def test_the_tools_check_its_parameters() -> None:
+    session = Session("two-servers")
+    assert "nosuch" in session.run("node1", f"crm configure primitive c {NAME} params nosuch=1").stderr
+    assert "nosuch" in session.run("node1", f"pcs resource create d {NAME} nosuch=1").stderr
+    assert NAME in session.run("node1", "pcs resource list").stdout
+
+
+def test_it_runs_itself_in_a_cluster_of_ones_own() -> None:
+    session = Session("own", cib=_configuration())
+    assert session.world.stub_agents == frozenset()
+    (place,) = session.running()["c"]
+    assert session.run(place, "cat /run/lesson-counter").stdout == "1\n"
+
+
+def _configuration() -> str:
+    primitive = '<primitive id="c" class="ocf" provider="lesson" type="Counter"/>'
+    off = '<nvpair id="s" name="stonith-enabled" value="false"/>'
+    return (
+        '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>'
+        f'<crm_config><cluster_property_set id="o">{off}</cluster_property_set></crm_config>'
+        '<nodes><node id="1" uname="db1"/><node id="2" uname="db2"/></nodes>'
+        f"<resources>{primitive}</resources><constraints/></configuration><status/></cib>"
+    )

@@ -1,0 +1,14 @@
+"""The exit statuses of simulated agents are those of the real ones."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.cluster.agents.real_agents import CASES, ROOT, Case, real, simulated
+
+
+@pytest.mark.differential
+@pytest.mark.skipif(not (ROOT / "resource.d" / "heartbeat").is_dir(), reason="the package resource-agents is not here")
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_an_action_ends_as_that_of_the_real_agent(case: Case) -> None:
+    assert simulated(case) == real(case)

@@ -1,0 +1,186 @@
+"""What becomes of each known key of corosync.conf: it has an effect, it has none to see, or Corosync is refused."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from hasim.cib import Dialect
+from hasim.cluster.corosync.conf import ConfError, parse, read_conf
+from hasim.cluster.corosync.conf_keys import KEYS, KeySupport, find_unsupported_settings
+from hasim.replay.scenarios.config_files import format_corosync_conf
+from hasim.session import Session
+from tests.support import require_program
+
+CONF = "/etc/corosync/corosync.conf"
+ODD = "7"
+NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
+
+
+def document(path: str, value: str) -> str:
+    """A file with one key."""
+    *sections, key = path.split(".")
+    return "".join(f"{name} {{\n" for name in sections) + f"{key}: {value}\n" + "}\n" * len(sections)
+
+
+@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.REFUSED))
+def test_what_would_change_behaviour_is_refused(path: str) -> None:
+    key = KEYS[path]
+    for dialect in Dialect:
+        expected = [f"{path}: {ODD}"] if dialect in key.dialects else []
+        assert list(find_unsupported_settings(parse(document(path, ODD)), dialect)) == expected
+        for idle in key.idle:
+            assert list(find_unsupported_settings(parse(document(path, idle)), dialect)) == []
+
+
+@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.HARMLESS))
+def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
+    plain = "totem {\nversion: 2\n}\n"
+    with_key = read_conf(plain + document(path, "1"), Dialect.V1_1)
+    fields = {name: getattr(with_key, name) for name in with_key.__slots__ if name != "tree"}
+    without = read_conf(plain, Dialect.V1_1)
+    assert fields == {name: getattr(without, name) for name in fields}
+
+
+def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
+    """Two servers whose cluster is stopped, with the file of one of them edited."""
+    session = Session("two-servers", dialect=dialect)
+    for name in NODES:
+        session.run(name, "systemctl stop pacemaker corosync")
+    assert session.run(node, f"sed -i '{edit}' {CONF}").exit == 0
+    return session
+
+
+def test_corosync_is_refused_before_anything_starts() -> None:
+    session = stopped(Dialect.V1_1, r"s/version: 2/version: 2\nheartbeat_failures_allowed: 3/")
+    before = session.world
+    said = session.run("node2", "systemctl start pacemaker")
+    assert (said.exit, said.stderr) == (
+        3,
+        "not simulated by hasim: the setting totem.heartbeat_failures_allowed: 3 in corosync.conf\n",
+    )
+    assert session.world.stacks["node2"].corosync is None
+    assert session.world.machines["node2"].jobs == before.machines["node2"].jobs == {}
+
+
+def test_at_boot_the_log_says_it() -> None:
+    session = stopped(Dialect.V2_1, r"s/version: 2/version: 2\nkey: secret/")
+    session.fault("power-off", node="node2")
+    session.fault("power-on", node="node2")
+    session.settle()
+    assert session.world.stacks["node2"].corosync is None
+    assert (
+        "not simulated by hasim: the setting totem.key: secret" in session.run("node2", "journalctl -u corosync").stdout
+    )
+
+
+def test_a_bindnetaddr_of_no_interface_leaves_corosync_2_alone_on_the_loopback() -> None:
+    session = stopped(Dialect.V1_1, "s/bindnetaddr: 192.168.0.0/bindnetaddr: 10.0.0.0/")
+    for name in NODES:
+        assert session.run(name, "systemctl start pacemaker").exit == 0
+    session.settle()
+    assert "id\t= 127.0.0.1" in session.run("node2", "corosync-cfgtool -s").stdout
+    assert [session.world.stacks[name].corosync.members for name in NODES] == [("node1",), ("node2",)]  # type: ignore[union-attr]
+    assert "[127.0.0.1] is now up" in session.run("node2", "journalctl -u corosync").stdout
+
+
+@pytest.mark.parametrize("network", ["192.168.0.0", "192.168.0.202", "192.168.0.77"])
+def test_any_address_of_the_network_will_do(network: str) -> None:
+    session = stopped(Dialect.V1_1, f"s/bindnetaddr: 192.168.0.0/bindnetaddr: {network}/")
+    for name in NODES:
+        session.run(name, "systemctl start pacemaker")
+    session.settle()
+    assert session.world.stacks["node2"].corosync.members == ("node1", "node2")  # type: ignore[union-attr]
+
+
+@pytest.mark.parametrize(
+    ("edit", "reason"),
+    [
+        ("s/192.168.0.202/192.168.0.209/", "No valid name found for local host"),
+        ("s/192.168.0.201/nosuch.example/", "failed to parse node address 'nosuch.example'"),
+        (r"s/crypto_hash: none/crypto_hash: sha256\nkeyfile: \/etc\/hosts/", "are only valid for the Knet transport"),
+        (r"s/transport: udp/transport: knet/;s/nodeid: 3232235721//", "explicit nodeid to be specified for address"),
+    ],
+)
+def test_corosync_3_gives_up_with(edit: str, reason: str) -> None:
+    session = stopped(Dialect.V2_1, edit)
+    assert session.run("node2", "systemctl start corosync").exit == 1
+    assert reason in session.run("node2", "journalctl -u corosync").stdout
+
+
+def test_reload_applies_timeouts_and_refuses_startup_settings() -> None:
+    session = Session("two-servers", dialect=Dialect.V2_1)
+    session.run("node2", f"sed -i 's/token: 1000/token: 5000/' {CONF}")
+    assert session.run("node1", "corosync-cfgtool -R").exit == 0
+    assert "= 5000" in session.run("node2", "corosync-cmapctl -g totem.token").stdout
+    assert session.fork().run("node1", f"sed -i 's/token: 1000/token: 10/' {CONF}; corosync-cfgtool -R").exit == 7
+    session.run("node2", f"sed -i 's/transport: udp/transport: udpu/' {CONF}")
+    said = session.run("node1", "corosync-cfgtool -R")
+    assert (said.exit, "without a restart of Corosync" in said.stderr) == (3, True)
+
+
+BROKEN = (
+    *("token: 10", "token: soon", "crypto_cipher: rot13", "crypto_hash: rot13", "version: 1", "transport: tcp"),
+    *("token_warning: x", "crypto_cipher: aes256", "merge: 1", "join: 1", "token: 0", "consensus: 100", "nosuch: 1"),
+    *("link_mode: x", "token_warning: 150", "rrp_mode: active", "secauth: maybe", "nodeid: 5"),
+)
+
+
+def objection(text: str) -> tuple[str, int]:
+    """What is said of a file, and the exit status; nothing and 0 for a file that will do."""
+    try:
+        read_conf(text, Dialect.V2_1)
+    except ConfError as error:
+        return str(error), error.status
+    return "", 0
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("line", BROKEN)
+def test_corosync_itself_refuses_the_same(line: str, tmp_path: Path) -> None:
+    """`corosync -t` checks a file; it needs an address of this host in the nodelist."""
+    text = format_corosync_conf(Dialect.V2_1, {"node1": "127.0.0.1", "node2": "192.168.0.202"})
+    text = text.replace("version: 2\n", f"version: 2\n        {line}\n", 1)
+    file = tmp_path / "corosync.conf"
+    file.write_text(
+        re.sub(r"(?s)logging \{.*?\n\}", "logging {\nto_stderr: yes\nto_syslog: no\n}", text), encoding="utf-8"
+    )
+    done = subprocess.run(
+        [require_program("corosync"), "-t", "-c", str(file)], capture_output=True, text=True, timeout=20, check=False
+    )
+    theirs = done.stderr.replace(str(file), CONF)
+    assert done.returncode in (0, 8), theirs
+    said, status = objection(text)
+    assert said in theirs
+    assert status == done.returncode
+
+
+def restart_with(text: str) -> Session:
+    """Return a Corosync 2 cluster that was started with the given totem settings."""
+    session = stopped(Dialect.V1_1, "")
+    for name in NODES:
+        quorum = "quorum {\nprovider: corosync_votequorum\nexpected_votes: 2\n}\n"
+        session.write(name, CONF, f"totem {{\nversion: 2\n{text}\n}}\n{quorum}")
+        assert session.run(name, "systemctl start corosync").exit == 0
+    session.settle()
+    return session
+
+
+@pytest.mark.parametrize(("last", "members"), [("202", ["node1", "node2"]), ("209", ["node1"])])
+def test_member_blocks_list_the_unicast_peers(last: str, members: list[str]) -> None:
+    blocks = "".join(f"member {{\nmemberaddr: 192.168.0.{number}\n}}\n" for number in ("201", last))
+    session = restart_with(f"transport: udpu\ninterface {{\nbindnetaddr: 192.168.0.0\n{blocks}}}")
+    assert list(session.world.stacks["node1"].corosync.members) == members  # type: ignore[union-attr]
+
+
+def test_high_bit_of_a_derived_node_id_can_be_cleared() -> None:
+    session = restart_with("clear_node_high_bit: yes\ninterface {\nbindnetaddr: 192.168.0.0\nbroadcast: yes\n}")
+    assert "Local node ID 1084752073\n" in session.run("node1", "corosync-cfgtool -s").stdout
+
+
+def test_node_name_must_be_the_host_name() -> None:
+    result = stopped(Dialect.V2_1, "s/name: node2/name: secondary/").run("node2", "systemctl start corosync")
+    assert (result.exit, "node name secondary" in result.stderr) == (3, True)

@@ -1,0 +1,257 @@
+"""Membership, quorum and the DC while nodes and links come and go: order and times as measured."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+from hasim.cib import Dialect
+from hasim.cluster import Simulation, World, find_running, read_statuses
+from hasim.linux.services import systemd
+from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write
+
+
+def time_of(world: World, kind: str, node: str) -> float:
+    """Seconds from the input to the first record of a kind on a node."""
+    start = world.records[0].time
+    return next(r.time - start for r in world.records if r.kind == kind and r.node == node) / 1000
+
+
+def start_pacemaker(node: str) -> object:
+    def intervention(sim: Simulation) -> None:
+        systemd.start(sim, node, "pacemaker.service")
+        systemd.finish_jobs(sim, node, ("pacemaker.service", "corosync.service"))
+
+    return intervention
+
+
+def stop_cluster(node: str) -> object:
+    def intervention(sim: Simulation) -> None:
+        systemd.stop(sim, node, "corosync.service")
+        systemd.finish_jobs(sim, node, ("pacemaker.service", "corosync.service"))
+
+    return intervention
+
+
+def test_power_loss_is_noticed_after_token_and_consensus() -> None:
+    world = after(tutorial(), fault("power-off", node="node1"))
+    assert 2.0 <= time_of(world, "membership", "node2") <= 2.3
+    assert time_of(world, "dc", "node2") <= 2.5
+    assert find_running(world) == {"vip": ["node2"], "httpd": ["node2"], "ping": ["node2"]}
+    assert read_statuses(world)["node2"].nodes == {"node1": "offline", "node2": "online"}
+    assert list(read_statuses(world)) == ["node2"]
+
+
+def test_a_third_node_makes_it_longer() -> None:
+    world = after(servers(nodes=["n1", "n2", "n3"]), fault("power-off", node="n3"))
+    assert 3.4 <= time_of(world, "membership", "n1") <= 3.7
+
+
+def test_a_first_dc_takes_twenty_seconds() -> None:
+    both = [fault("power-off", node="node1"), fault("power-off", node="node2")]
+    world = after(servers(), lambda sim: [intervention(sim) for intervention in both])
+    sim = Simulation(world)
+    for node in ("node1", "node2"):
+        fault("power-on", node=node)(sim)
+    sim.wait(40_000)
+    assert read_statuses(sim.freeze())["node1"].dc is None
+    sim.wait(30_000)
+    assert read_statuses(sim.freeze())["node1"].dc == "node1"
+
+
+def test_the_dc_stays_when_an_older_name_comes_back() -> None:
+    world = after(tutorial(), fault("power-off", node="node1"), fault("power-on", node="node1"))
+    assert read_statuses(world)["node1"].dc == read_statuses(world)["node2"].dc == "node2"
+    assert find_running(world)["vip"] == ["node2"]
+
+
+def test_an_orderly_stop_moves_everything_first_and_is_noticed_at_once() -> None:
+    world = after(tutorial(), stop_cluster("node1"))
+    kinds = [record.kind for record in world.records if record.kind in ("operation-begin", "dc", "membership")]
+    assert kinds.index("dc") > max(i for i, kind in enumerate(kinds) if kind == "operation-begin")
+    assert find_running(world) == {"vip": ["node2"], "httpd": ["node2"], "ping": ["node2"]}
+    gone = next(r.time for r in world.records if r.kind == "membership")
+    elected = next(r.time for r in world.records if r.kind == "dc")
+    assert gone - elected < 500
+
+
+def test_killed_corosync_leaves_its_services_running() -> None:
+    """Without fencing the same address is then up twice, until the node is back and the probes find it."""
+    world = after(tutorial(), kill_daemon("node1", "corosync"))
+    assert find_running(world)["vip"] == find_running(world)["httpd"] == ["node1", "node2"]
+    assert list(read_statuses(world)) == ["node2"]
+    world = after(world, start_pacemaker("node1"))
+    assert find_running(world)["vip"] == find_running(world)["httpd"] == ["node2"]
+    assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
+
+
+def test_a_cut_makes_two_clusters_and_healing_costs_a_restart() -> None:
+    world = after(tutorial(), fault("cut", between=["node1", "node2"]))
+    assert {name: (view.dc, view.quorate) for name, view in read_statuses(world).items()} == {
+        "node1": ("node1", True),
+        "node2": ("node2", True),
+    }
+    assert find_running(world)["vip"] == ["node1", "node2"]
+    world = after(world, fault("heal", between=["node1", "node2"]))
+    assert {view.dc for view in read_statuses(world).values()} == {"node1"}
+    assert len(find_running(world)["vip"]) == 1
+    assert sum(r.kind == "operation-begin" and r.details["operation"] == "stop" for r in world.records) == 4
+
+
+def test_after_a_split_the_newer_configuration_wins_whole() -> None:
+    split = after(tutorial(), fault("cut", between=["node1", "node2"]))
+    split = after(split, commit("property note1=a"), commit("property note2=b", "node2"))
+    split = after(split, commit("property note3=c", "node2"))
+    world = after(split, fault("heal", between=["node1", "node2"]))
+    cib = world.stacks["node1"].cib
+    assert cib is not None
+    assert cib is world.stacks["node2"].cib
+    names = {pair.get("name") for pair in cib.crm_config.walk() if pair.tag == "nvpair"}
+    assert {"note2", "note3"} <= names
+    assert "note1" not in names
+
+
+def test_a_short_cut_is_not_even_noticed() -> None:
+    def blink(sim: Simulation) -> None:
+        fault("cut", between=["node1", "node2"])(sim)
+        sim.wait(800)
+        fault("heal", between=["node1", "node2"])(sim)
+
+    world = after(tutorial(), blink)
+    assert [record.kind for record in world.records] == ["fault", "fault"]
+
+
+@pytest.mark.parametrize("dialect", list(Dialect))
+def test_a_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
+    """two_node implies wait_for_all; with no-quorum-policy=stop nothing starts."""
+    world = after(tutorial(dialect), commit("property no-quorum-policy=stop"))
+    off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
+    world = after(world, lambda sim: [intervention(sim) for intervention in off], wait(60))
+    if not read_statuses(world):
+        return  # 1.1: nothing of the cluster is enabled at boot but pacemaker, see the next test
+    view = read_statuses(world)["node1"]
+    assert (view.dc, view.quorate) == ("node1", False)
+    assert find_running(world)["vip"] == []
+    world = after(world, fault("power-on", node="node2"), wait(60))
+    assert find_running(world)["vip"] == ["node1"]
+    assert read_statuses(world)["node2"].quorate
+
+
+def test_without_two_node_a_split_stops_both_sides() -> None:
+    no_two = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
+    restart = [stop_cluster("node1"), stop_cluster("node2"), start_pacemaker("node1"), start_pacemaker("node2")]
+    world = after(tutorial(), commit("property no-quorum-policy=stop"), *no_two)
+    world = after(world, lambda sim: [intervention(sim) for intervention in restart], wait(40))
+    assert find_running(world)["vip"] == ["node1"]
+    world = after(world, fault("cut", between=["node1", "node2"]))
+    assert find_running(world) == {"vip": [], "httpd": [], "ping": []}
+    assert [view.quorate for view in read_statuses(world).values()] == [False, False]
+    world = after(world, fault("heal", between=["node1", "node2"]), wait(30))
+    assert find_running(world)["vip"] == ["node1"]
+
+
+def _encrypted(text: str) -> str:
+    return (
+        text.replace("crypto_cipher: none", "crypto_cipher: aes256")
+        .replace("crypto_hash: none", "crypto_hash: sha256")
+        .replace("transport: udp", "transport: knet")
+    )
+
+
+def _restarted_with_keys(**keys: str) -> World:
+    """Both nodes stopped, encryption switched on, these authkeys written, both started."""
+    world = after(servers(), stop_cluster("node1"), stop_cluster("node2"))
+    sim = Simulation(world)
+    for node in sim.nodes:
+        write(node, CONF, _encrypted)(sim)
+        if node in keys:
+            sim.machines[node] = sim.machines[node].with_file("/etc/corosync/authkey", keys[node])
+    for node in sim.nodes:
+        start_pacemaker(node)(sim)
+    sim.wait(60_000)
+    return sim.freeze()
+
+
+def test_the_same_key_makes_one_membership() -> None:
+    world = _restarted_with_keys(node1="secret", node2="secret")
+    assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
+
+
+def test_different_keys_make_two_memberships_of_one() -> None:
+    world = _restarted_with_keys(node1="secret", node2="other")
+    assert {name: view.dc for name, view in read_statuses(world).items()} == {"node1": "node1", "node2": "node2"}
+    assert not any(view.quorate for view in read_statuses(world).values())
+
+
+def test_a_missing_key_ends_corosync_with_status_8() -> None:
+    world = _restarted_with_keys(node1="secret")
+    assert world.stacks["node2"].corosync is None
+    assert world.machines["node2"].units["corosync.service"].status == 8
+    assert world.stacks["node2"].launcher is None
+
+
+def test_without_encryption_the_key_does_not_matter() -> None:
+    world = after(servers(), stop_cluster("node1"))
+    sim = Simulation(world)
+    sim.machines["node1"] = sim.machines["node1"].with_file("/etc/corosync/authkey", "whatever")
+    start_pacemaker("node1")(sim)
+    sim.wait(60_000)
+    assert read_statuses(sim.freeze())["node1"].nodes == {"node1": "online", "node2": "online"}
+
+
+def test_an_empty_quorum_section_leaves_the_nodes_without_membership() -> None:
+    world = after(servers(), stop_cluster("node1"), stop_cluster("node2"))
+    sim = Simulation(world)
+    for node in sim.nodes:
+        write(node, CONF, lambda text: text[: text.index("quorum {")] + "quorum {\n}\n")(sim)
+        start_pacemaker(node)(sim)
+    sim.wait(300_000)
+    assert [(view.dc, view.nodes) for view in read_statuses(sim.freeze()).values()] == [
+        (None, {"node1": "unclean", "node2": "unclean"})
+    ] * 2
+
+
+def test_a_firewall_keeps_corosync_out() -> None:
+    def firewall(sim: Simulation) -> None:
+        systemd.start(sim, "node2", "firewalld.service")
+        systemd.finish_jobs(sim, "node2", ("firewalld.service",))
+
+    world = after(tutorial(), firewall)
+    assert read_statuses(world)["node1"].nodes["node2"] == "offline"
+    assert read_statuses(world)["node2"].nodes["node1"] == "offline"
+
+
+def test_a_rebooted_node_has_forgotten_its_failures() -> None:
+    world = after(tutorial(), kill_httpd("node1"), fault("power-off", node="node1"))
+    assert {r.details["cause"] for r in world.records if r.kind == "fail-count"} == {"lost"}
+    assert read_statuses(world)["node2"].failcounts == {}
+
+
+@pytest.mark.parametrize(
+    ("dialect", "transport", "address", "formed"),
+    [
+        (Dialect.V2_1, "knet", "127.0.1.1", True),
+        (Dialect.V2_1, "udpu", "127.0.0.1", True),
+        (Dialect.V2_1, "udpu", "127.0.1.1", False),
+        (Dialect.V2_1, "knet", "192.168.0.201", True),
+        (Dialect.V1_1, "udpu", "127.0.1.1", True),
+    ],
+)
+def test_a_node_whose_name_is_of_the_loopback_stays_alone(
+    dialect: Dialect, transport: str, address: str, formed: bool
+) -> None:
+    """As recorded with Corosync 3.1.7, which with udpu waits for ever where it sends from another address."""
+    session = Session("two-servers", dialect=dialect)
+    nodes = "".join(f" node {{\n  ring0_addr: node{i}\n  name: node{i}\n  nodeid: {i}\n }}\n" for i in (1, 2))
+    quorum = "quorum {\n provider: corosync_votequorum\n two_node: 1\n}\n"
+    text = f"totem {{\n version: 2\n transport: {transport}\n}}\nnodelist {{\n{nodes}}}\n{quorum}"
+    for node in session.nodes:
+        session.run(node, "systemctl stop pacemaker corosync")
+        session.write(node, "/etc/corosync/corosync.conf", text)
+    session.run("node1", f"sed -i 's/^192.*node1$/{address} node1/' /etc/hosts")
+    for node in session.nodes:
+        session.run(node, "systemctl start corosync")
+    session.settle()
+    corosync = session.world.stacks["node1"].corosync
+    alone = ("node1",) if formed else ()
+    assert (corosync.members if corosync else ()) == (alone if address.startswith("127.") else ("node1", "node2"))

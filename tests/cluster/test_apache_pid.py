@@ -1,0 +1,20 @@
+"""The agent finds the pid file anew whenever a file that it has read may have changed."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+from hasim.cluster.agents.apache import find_pid_file
+
+CONFIG = "/etc/httpd/conf/httpd.conf"
+
+
+@pytest.mark.parametrize("included", ["/etc/httpd/conf.d/pid.conf", "/run/pid.conf", "/var/log/pid.conf"])
+def test_a_changed_include_is_read_again_wherever_it_is(included: str) -> None:
+    machine = Session("tutorial").world.machines["node1"]
+    config = machine.files.read(CONFIG)
+    machine = machine.with_file(CONFIG, f"{config}\nInclude {included}\n").with_file(included, "PidFile /one.pid\n")
+    assert find_pid_file(machine, CONFIG) == "/one.pid"
+    assert find_pid_file(machine.with_file("/run/other", "x"), CONFIG) == "/one.pid"
+    assert find_pid_file(machine.with_file(included, "PidFile /other.pid\n"), CONFIG) == "/other.pid"

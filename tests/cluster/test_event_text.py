@@ -1,0 +1,84 @@
+"""What happened is told in both languages, from what the records hold."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from hasim.cluster.status.event_text import describe_kind, describe_record, list_kinds, translate_record
+from hasim.linux.world import EventRecord
+from tests.support import DATA
+from tests.support.clusters import after, commit, fault, servers
+from tests.support.untranslated_text import find_english
+
+KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
+SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
+FENCED = """\
+property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
+primitive d ocf:pacemaker:Dummy op monitor interval=10s
+location l d 100: node2
+primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 node2" op monitor interval=60s
+"""
+
+
+def broken_tutorial() -> Session:
+    """A session in which nearly everything happens that two nodes can do without fencing."""
+    session = Session("tutorial")
+    for _ in range(3):
+        session.run("node1", KILL)
+        session.settle()
+    session.run("node1", "crm resource cleanup web")
+    for kind in ("power-off", "power-on"):
+        session.fault(kind, node="node2")
+        session.settle()
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    session.fault("heal", between=["node1", "node2"])
+    session.settle()
+    session.fault("host-down", host="192.168.0.1")
+    session.settle()
+    session.run("node1", "kill -9 $(pidof corosync)")
+    session.settle()
+    return session
+
+
+def check(records: list[EventRecord]) -> None:
+    for record in records:
+        assert translate_record(record, "en") == record.text == describe_record(record)
+        if record.kind != "transition":  # the words of crm_simulate, which nobody translates
+            said = describe_record(record, "ja")
+            assert find_english(said, str(record.details.get("reason") or "_")) == [], said
+            assert not said.isascii(), said
+
+
+def test_every_kind_that_is_recorded_has_words() -> None:
+    assert len(list_kinds()) == 27
+    assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in list_kinds())
+
+
+def test_a_broken_and_repaired_cluster_is_told_in_both_languages() -> None:
+    session = broken_tutorial()
+    check(session.records())
+    assert len({record.kind for record in session.records()}) > 14
+
+
+def test_fencing_is_told_in_both_languages() -> None:
+    world = after(servers(), commit(FENCED), fault("power-off", node="node2"))
+    broken = after(world, fault("host-down", host="192.168.0.250"), fault("power-off", node="node1"))
+    assert {"fencing", "fenced"} <= {record.kind for record in world.records}
+    assert "fence-failed" in {record.kind for record in broken.records}
+    check([*world.records, *broken.records])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
+def test_recorded_sessions_are_told_in_both_languages(path: Path) -> None:
+    check(Session.loads(path.read_text(encoding="utf-8")).records())
+
+
+def test_the_table_of_events_is_in_the_language_of_the_session() -> None:
+    session = Session("tutorial", lang="ja")
+    session.fault("power-off", node="node2")
+    assert list(session.events()["text"])[:1] == ["node2 の電源断"]

@@ -1,0 +1,72 @@
+"""What a client of the floating address sees: outages with their beginning, end and kind."""
+
+from __future__ import annotations
+
+from hasim import Session
+from hasim.cluster.status.http_client import find_client_outages
+
+
+def test_a_healthy_cluster_has_no_outage() -> None:
+    session = Session("tutorial")
+    session.wait(3600)
+    assert find_client_outages(session.records()) == []
+
+
+def test_a_killed_server_is_missed_from_the_kill_until_the_recovery() -> None:
+    session = Session("tutorial")
+    session.wait(5)
+    session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
+    session.run("node1", "killall -9 httpd")
+    session.settle()
+    session.wait(1)  # nobody waits for the client's next question
+    [outage] = find_client_outages(session.records())
+    assert outage.seen == "connection refused"
+    assert outage.address == "192.168.0.203"
+    assert outage.end is not None
+    assert 1 <= outage.end - outage.start <= 10 + 5
+
+
+def test_a_lost_node_is_missed_for_some_seconds() -> None:
+    session = Session("tutorial")
+    session.fault("power-off", node="node1")
+    session.settle()
+    [outage] = find_client_outages(session.records())
+    assert outage.end is not None
+    assert outage.seen.startswith("timeout")
+    assert 2 <= outage.end - outage.start <= 6
+    table = session.downtime()
+    assert [2 <= float(value) <= 6 for value in table["seconds"]] == [True]
+
+
+def test_a_split_is_seen_as_an_address_that_is_there_twice() -> None:
+    session = Session("tutorial")
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    [outage] = find_client_outages(session.records())
+    assert (outage.seen, outage.end) == ("double address", None)
+    session.fault("heal", between=["node1", "node2"])
+    session.settle()
+    [outage] = find_client_outages(session.records())
+    assert outage.end is not None
+
+
+def test_an_address_that_is_taken_out_of_the_configuration_is_still_missed() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure property maintenance-mode=true; sleep 5; crm --force configure delete vip")
+    session.wait(10)
+    assert find_client_outages(session.records()) == []  # nobody has taken it from the machine yet
+    session.run("node1", "ip addr del 192.168.0.203/24 dev ens33")
+    session.wait(60)
+    [outage] = find_client_outages(session.records())
+    assert (outage.address, outage.end) == ("192.168.0.203", None)
+
+
+def test_the_client_goes_over_to_a_new_address_of_the_site() -> None:
+    session = Session("tutorial")
+    for line in ("crm resource stop web", "crm resource param vip set ip 192.168.0.204", "crm resource start web"):
+        session.run("node1", line)
+        session.settle()
+    session.wait(5)
+    [outage] = find_client_outages(session.records())
+    assert outage.end is not None
+    assert [r.details["address"] for r in session.records() if r.kind == "client"][-1] == "192.168.0.204"

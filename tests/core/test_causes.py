@@ -1,0 +1,52 @@
+"""Every score is the sum of its causes, explaining changes nothing, and it costs little."""
+
+from __future__ import annotations
+
+import cProfile
+
+import pytest
+from hypothesis import given
+
+from hasim.cib import Cib
+from hasim.core.scheduler import schedule
+from hasim.core.scores import sum_of
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
+
+
+@make_settings(150)
+@given(clusters())
+def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
+    plain, explained = schedule(cib, NOW), schedule(cib, NOW, explain=True)
+    assert [record.text() for record in plain.scores] == [record.text() for record in explained.scores]
+    for record in explained.scores:
+        assert sum_of(record.causes) == record.score, (record, cib.text())
+    assert plain.graph == explained.graph
+    assert plain.summary == explained.summary
+
+
+@pytest.mark.slow
+@make_settings(150)
+@given(clusters(ClusterFeatures(max_resources=2)))
+def test_who_does_not_ask_gets_no_causes(cib: Cib) -> None:
+    assert not any(record.causes for record in schedule(cib, NOW).scores)
+
+
+@pytest.mark.slow
+def test_explaining_costs_little() -> None:
+    """Explaining takes less than three times as many function calls as a plain decision."""
+    cibs: list[Cib] = []
+
+    @make_settings(60)
+    @given(clusters())
+    def collect(cib: Cib) -> None:
+        cibs.append(cib)
+
+    collect()
+    assert count_calls(cibs, explain=True) < 3 * count_calls(cibs, explain=False)
+
+
+def count_calls(cibs: list[Cib], *, explain: bool) -> int:
+    with cProfile.Profile() as profile:
+        for cib in cibs:
+            schedule(cib, NOW, explain=explain)
+    return sum(entry.callcount for entry in profile.getstats())

@@ -1,0 +1,46 @@
+"""Pacemaker's own regression suite: every score line of every case that is modelled."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from hasim.cib import Cib
+from hasim.cib.dates import parse_date
+from hasim.core.scheduler.placement.assign_all import assign_all, prepare
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scores import sum_of
+from tests.support import list_recordings, require_shared
+from tests.support.scheduler_inputs import NOW
+
+CASES = list_recordings("pacemaker-cts/xml", "*.xml")
+
+
+def decided(case: Path) -> WorkingSet:
+    """The working set of a case, after everything was placed."""
+    cib = Cib.parse(case.read_bytes())
+    arguments = json.loads(require_shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
+    moment = parse_date(arguments[1]) if arguments else None
+    now = int(moment.timestamp()) if moment else int(cib.root.get("execution-date") or NOW)
+    cluster = unpack_cluster(cib, now, explain=True)
+    prepare(cluster)
+    assign_all(cluster)
+    return cluster
+
+
+@pytest.mark.conformance
+def test_the_suite_is_there() -> None:
+    assert require_shared("pacemaker-cts", "xml").is_dir()
+
+
+@pytest.mark.conformance
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
+def test_score_lines_and_their_causes(case: Path) -> None:
+    cluster = decided(case)
+    recorded = require_shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
+    expected = sorted(" ".join(line.split()) for line in recorded if line.strip())
+    assert sorted(record.text() for record in cluster.records) == expected
+    assert [sum_of(record.causes) for record in cluster.records] == [record.score for record in cluster.records]

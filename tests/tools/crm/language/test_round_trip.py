@@ -1,0 +1,76 @@
+"""Showing and reloading a configuration preserves it, both as statements and as XML."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from hasim.cib import Cib, Element, write_xml
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.formatter.configuration import format_configuration
+from hasim.tools.crm.language.load import METHODS, load
+from hasim.tools.crm.language.normalize import is_equivalent, normalize_element, normalize_for_storage
+from hasim.tools.crm.language.schema import CibSchema
+from tests.support import generate_seeds, list_recordings
+from tests.support.schema_cibs import generate_cib, list_schemas
+
+DRAWN = [(schema, seed) for schema in list_schemas() for seed in generate_seeds(2)]
+RECORDED = list_recordings("peer", "xml/*.xml")
+
+
+def read(text: str) -> Cib:
+    """Return a CIB as crm takes it up."""
+    cib = Cib.parse(text)
+    return cib.with_section(normalize_for_storage(cib.configuration))
+
+
+def text_of(cib: Cib) -> str:
+    return format_configuration(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
+
+
+def says_a_name_twice(configuration: Element) -> bool:
+    """Return whether a set repeats a name; statements keep only the last value."""
+    sets = [[pair.get("name") for pair in element.all("nvpair")] for element in configuration.walk()]
+    return any(len(names) != len(set(names)) for names in sets)
+
+
+def holds_comments(configuration: Element) -> bool:
+    """Comments get a number sign in front."""
+    return any(element.tag == "#comment" for element in configuration.walk())
+
+
+def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
+    draft = DraftCib(cib)
+    assert load(draft, text_of(cib)), [message.text for message in draft.messages]
+    if not says_a_name_twice(cib.configuration) and not holds_comments(cib.configuration):
+        assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration))
+    for method in methods:
+        draft = DraftCib(cib)
+        assert load(draft, write_xml(cib.root), method, xml=True), [message.text for message in draft.messages]
+        assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration)), method
+
+
+@pytest.mark.differential
+@pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
+@pytest.mark.parametrize(("schema", "seed"), DRAWN)
+def test_generated_configuration_round_trips(schema, seed):
+    check(read(generate_cib(schema, seed, plain=True)))
+
+
+@pytest.mark.conformance
+@pytest.mark.unpublished
+@pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
+@pytest.mark.parametrize("first", range(4))
+def test_recorded_configurations_round_trip(first):
+    """As XML each by one of the ways to load, in turn."""
+
+    def problem(number: int, path: Path) -> str:
+        try:
+            check(read(path.read_text(encoding="utf-8")), (METHODS[number % len(METHODS)],))
+        except AssertionError as error:
+            return f"{path.stem}: {error}"
+        return ""
+
+    chosen = list(enumerate(RECORDED))[first::4]
+    assert [error for number, path in chosen if (error := problem(number, path))] == []

@@ -1,0 +1,87 @@
+"""Configurations as text: against what crmsh 4.4.1 printed, and read back."""
+
+import pytest
+
+from hasim.cib import Cib
+from hasim.tools.crm.language.draft_cib import DraftCib
+from hasim.tools.crm.language.formatter.configuration import format_configuration
+from hasim.tools.crm.language.load import load
+from hasim.tools.crm.language.schema import CibSchema
+from tests.support import RECORDINGS, list_recordings, require_shared
+
+ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"
+"""crmsh names a comment between objects by its memory address, which is unpredictable."""
+
+
+def schema_of(cib: Cib) -> CibSchema:
+    return CibSchema(cib.root.get("validate-with") or "")
+
+
+def text_of(cib: Cib, hidden: tuple[str, ...] = ()) -> str:
+    return format_configuration(cib.configuration, schema_of(cib), hidden)
+
+
+def lines(text: str) -> list[str]:
+    return [line.rstrip() for line in text.splitlines() if line.strip() and ADDRESSES not in line]
+
+
+CASES = [path.stem for path in list_recordings("peer", "show/*.txt")]
+
+
+def read(name: str) -> Cib:
+    return Cib.parse(require_shared("peer", "xml", f"{name}.xml").read_text(encoding="utf-8"))
+
+
+@pytest.mark.conformance
+@pytest.mark.unpublished
+@pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
+def test_every_configuration_is_shown_as_crmsh_shows_it():
+    """All of the scheduler's regression suite."""
+    mismatches = []
+    for name in CASES:
+        expected = lines(require_shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
+        if lines(text_of(read(name), ("passw*",))) != expected:
+            mismatches.append(name)
+    assert mismatches == []
+
+
+@pytest.mark.conformance
+@pytest.mark.unpublished
+@pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
+@pytest.mark.parametrize("first", range(4))
+def test_shown_text_can_be_reloaded(first):
+    """Reloading leaves the XML unchanged, and loading into an empty CIB gives the same text."""
+    changed, different = [], []
+    for name in CASES[first::4]:
+        cib = read(name)
+        text = text_of(cib)
+        same = DraftCib(cib)
+        commented = any(element.tag == "#comment" for element in cib.configuration.walk())  # these get a sign
+        if not load(same, text) or not (commented or same.cib.configuration == cib.configuration):
+            changed.append(name)
+        empty = DraftCib(Cib.empty(validate_with=schema_of(cib).name))
+        if not load(empty, text) or text_of(empty.cib) != text:
+            different.append(name)
+    assert changed == []
+    assert set(different) <= {
+        "shutdown-lock-expiration",  # a comment inside an XML object loses its white space
+        "one-or-more-unrunnable-instances",  # crmsh changes tenant-name to the fence agent's tenant_name
+    }
+
+
+@pytest.mark.conformance
+@pytest.mark.unpublished
+def test_recorded_cluster_is_shown_as_it_was():
+    for step in ("23-configure-show", "08-config-location", "n2-standby-node2"):
+        folder = require_shared("real-cluster", step)
+        cib = Cib.parse((folder / "cib.xml").read_text(encoding="utf-8"))
+        recorded = (folder / "crm_configure_show.txt").read_text(encoding="utf-8")
+        expected = [line for line in recorded.splitlines() if not line.startswith("[")]
+        assert text_of(cib).splitlines() == expected
+
+
+def test_values_that_match_a_pattern_are_hidden():
+    draft = DraftCib(Cib.empty())
+    assert load(draft, "primitive p ocf:pacemaker:Dummy passwd=secret fake=x")
+    assert 'passwd="******"' in text_of(draft.cib, ("passw*",))
+    assert "secret" in text_of(draft.cib)

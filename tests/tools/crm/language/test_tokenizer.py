@@ -1,0 +1,34 @@
+"""Tokenizing: line continuation, shell quoting and positions."""
+
+import shlex
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from hasim.tools.crm.language.parser.tokenizer import QuoteError, split_logical_lines, tokenize
+
+
+def test_a_backslash_continues_a_line():
+    assert split_logical_lines("group g \\\n  a \\\n  b\n\n  show  \n") == ["group g a b", "show"]
+
+
+@given(st.text(alphabet="ab '\"\\=\t", max_size=12))
+def test_words_are_quoted_as_in_a_posix_shell(line):
+    """Python's shlex follows the same rules."""
+    try:
+        expected = shlex.split(line)
+    except ValueError as error:
+        with pytest.raises(QuoteError, match=str(error)):
+            tokenize(line)
+        return
+    assert [word.text for word in tokenize(line)] == expected
+
+
+def test_tokens_have_positions():
+    line = 'params configfile="/etc/x y" name=z'
+    assert [line[word.start : word.end] for word in tokenize(line)] == [
+        "params",
+        'configfile="/etc/x y"',
+        "name=z",
+    ]

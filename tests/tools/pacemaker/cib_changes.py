@@ -1,0 +1,20 @@
+"""Seeded random mutations of a CIB's structure.
+
+`changed(text, seed)` makes up to eight changes, each of which leaves a CIB that Pacemaker could hold.
+"""
+
+from __future__ import annotations
+
+from tests.tools.pacemaker import cib_changes_configuration as configuration
+from tests.tools.pacemaker import cib_changes_status as status
+from tests.tools.pacemaker.cib_draft import MutableCib
+
+__all__ = ["changed"]
+
+
+def changed(text: str, seed: int, most: int = 8) -> str:
+    """Return a CIB with some changes."""
+    draft = MutableCib(text, seed)
+    for _ in range(draft.random.randint(1, most)):
+        draft.one(*draft.one(configuration.CHANGES, status.CHANGES))(draft)
+    return draft.text()

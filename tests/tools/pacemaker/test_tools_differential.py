@@ -1,0 +1,83 @@
+"""The low-level tools: the same sequences through the real ones and through hasim's, on the same file."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from tests.support import generate_seeds, oracle_cache, require_program
+from tests.support.digest_file import DigestFile
+from tests.tools.pacemaker.command_fuzzer import draw
+from tests.tools.pacemaker.tool_differences import DIFFERENCES, ToolOutcome, accepted
+from tests.tools.pacemaker.tool_sequences import sequences
+from tests.tools.runner import ENVIRONMENT, FILES, PATH, SimulatedTools, document, normalize_output
+
+SEQUENCES = sequences()
+DRAWN = int(os.environ.get("HASIM_EXAMPLES", "40"))
+
+
+def real(folder: Path, line: str) -> ToolOutcome:
+    name, *arguments = shlex.split(line)
+    file = folder / "cib.xml"
+    require_program(name)
+    environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
+    done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
+    return ToolOutcome(
+        done.returncode,
+        normalize_output(done.stdout),
+        normalize_output(done.stderr),
+        document(file.read_text(encoding="utf-8")),
+    )
+
+
+def play(sequence: list[str], tmp_path: Path) -> None:
+    """Run the same commands through both implementations on the same files."""
+    for name, text in FILES.items():
+        (tmp_path / name).write_text(text, encoding="utf-8")
+    ours = SimulatedTools(tmp_path)
+    for line in sequence:
+        theirs, simulated = real(tmp_path, line), ours.run(line)
+        for part in sorted(theirs.differing(simulated) - accepted(line, theirs)):
+            assert (line, getattr(simulated, part)) == (line, getattr(theirs, part)), part
+        if theirs.differing(simulated) & {"cib"}:
+            break  # from here on the two work on different CIBs
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("sequence", SEQUENCES)
+def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
+    play(sequence.split("; "), tmp_path)
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("seed", generate_seeds(DRAWN))
+def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> None:
+    """`HASIM_EXAMPLES` sets the number of sequences."""
+    play(draw(seed), tmp_path)
+
+
+def test_sequence_coverage(capsys: pytest.CaptureFixture[str]) -> None:
+    """At least 200 sequences, and each tool has some; the numbers are printed."""
+    drawn = [draw(seed) for seed in generate_seeds(DRAWN)]
+    listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]
+    counted = Counter(line.split()[0] for sequence in listed for line in sequence)
+    with capsys.disabled():
+        print(f"\n{len(SEQUENCES)} sequences and {DRAWN} drawn ones, {counted.total()} commands")
+        for name, number in sorted(counted.items()):
+            print(f"  {name:<16}{number:>5}")
+    assert len(SEQUENCES) >= 200
+    assert len(set(SEQUENCES)) == len(SEQUENCES)
+    assert min(counted.values()) >= 1
+
+
+def test_differences_are_few_and_named() -> None:
+    names = [difference.name for difference in DIFFERENCES]
+    assert len(names) == len(set(names)) <= 12
+
+
+def test_low_level_tools_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((sequence, list(map(SimulatedTools().run, sequence.split("; ")))) for sequence in SEQUENCES)

@@ -1,0 +1,106 @@
+"""Nothing that is typed runs away: it ends as on Ctrl-C, soon and within bounds, and the session goes on."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim.replay.inputs import SessionError
+from hasim.replay.share_link import encode_link
+from hasim.session import Session
+from tests.support.machines import in_folder, run
+
+ENDLESS = [
+    "while true; do :; done",
+    "until false; do sleep 1; done",
+    "for ((;;)); do true; done",
+    "x=$(while true; do :; done); echo never",
+    "while true; do ls; done",
+    "while true; do true | cat; done",
+    "while true; do echo more >> file; done",
+    "i=0; while true; do touch f$i; i=$((i + 1)); done",
+    "echo a > f; while true; do cat f f > g; cp g f; done",
+    "x=a; while true; do x=$x$x; done",
+    "x=a; while true; do x=${x//a/aa}; done",
+    "echo {1..1000000000}",
+    "echo " + "{a,b}" * 30,
+    "for i in {1..99999999999999999999}; do echo $i; done",
+    "seq 1000000000000",
+    "printf '%1000000000d' 1",
+    "printf '%.*f' 1000000000 1",
+    "ping -c 100000000 node2",
+    "sleep 300000000000",
+    "awk 'BEGIN { while (1) x = x \"a\" }'",
+    "awk 'BEGIN { for (;;); }'",
+    "awk 'BEGIN { printf \"%1000000000d\", 1 }'",
+    "echo | awk '{ $1000000000 = 1 }'",
+    "echo a | sed ':a; s/a/aa/g; ba'",
+    "echo a | sed ':a; ba'",
+]
+DEEP = [
+    "f() { f; }; f",
+    "f() { f | f; }; f",
+    "echo 'bash s' > s; bash s",
+    "echo '. ./s' > s; . ./s",
+    "eval 'f() { eval f; }; f'",
+    "( " * 2000 + ":" + " )" * 2000,
+    "echo " + "$(" * 2000 + ":" + ")" * 2000,
+]
+SLOW_PATTERNS = [
+    "echo {0} | grep -E '(a+)+$x'",
+    "echo {0} | sed -E 's/(a|a)*b/x/'",
+    "echo {0} | awk '/(a*)*b/'",
+    "[[ {0} =~ (a+)+b ]]",
+    "[[ {0} == *a*a*a*a*a*a*a*a*b ]]",
+    "case {0} in *a*a*a*a*a*a*a*a*b) ;; esac",
+    "x={0}; echo ${{x##*a*a*a*a*a*a*b}} ${{x//*a*a*a*a*a*b/}}",
+]
+
+
+@pytest.mark.parametrize("line", ENDLESS)
+def test_what_has_no_end_is_interrupted(line: str) -> None:
+    sim = in_folder({})
+    result = run(sim, line)
+    assert (result.exit, result.stderr[-3:]) == (130, "^C\n")
+    assert run(sim, "echo $?; echo on").stdout == "130\non\n"
+
+
+@pytest.mark.parametrize("line", DEEP)
+def test_what_is_nested_without_end_is_refused(line: str) -> None:
+    result = run(in_folder({}), line)
+    assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")
+
+
+@pytest.mark.parametrize("line", SLOW_PATTERNS)
+def test_no_pattern_is_slow(line: str) -> None:
+    assert run(in_folder({}), line.format("a" * 1000)).exit != 130
+
+
+def test_an_interrupted_line_ends_the_same_everywhere() -> None:
+    """What an earlier input has found out makes no difference."""
+    line = "i=0; while true; do i=$((i + 1)); echo a$i | grep -c 'a[0-9]*$' > /dev/null; done"
+    sim = in_folder({})
+    ends = [run(sim, each).stdout for each in (line, "echo $i", line, "echo $i")]
+    assert ends[1] == ends[3] != "\n"
+
+
+def test_a_disk_is_full_some_day() -> None:
+    sim = in_folder({"f": "x" * 9_000_000})
+    assert run(sim, "cp f 1; cp f 2; cp f 3; cp f 4").exit == 0
+    result = run(sim, "cat f > 5")
+    assert result.exit == 1
+    assert "No space left on device" in result.stderr
+    assert run(sim, "rm 1 2; cat f > 5").exit == 0
+
+
+def test_time_passes_only_as_far_as_the_events_allow() -> None:
+    session = Session("tutorial")
+    session.run("node1", "while true; do kill -9 $(pidof pacemaker-controld); sleep 5; done")
+    assert session.run("node1", "echo on").stdout == "on\n"
+    assert session.wait(10).result.exit == 0
+
+
+def test_a_strangers_session_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("hasim.session._REPLAY_BUDGET_INPUTS", 3)
+    lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "awk \'BEGIN{for(;;);}\'"}'] * 9]
+    with pytest.raises(SessionError, match=r"line 4: the session is too large to simulate beyond this line"):
+        Session.from_link(encode_link("\n".join(lines) + "\n"))
