@@ -1,4 +1,4 @@
-"""Names in an untrusted configuration cannot inject anything into suggested commands."""
+"""Tests that names from an untrusted configuration cannot inject code into suggested commands."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from tests.support.malformed_cibs import TEXTS, document, group, primitive
 
 TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
-"""Makes bash print the name of every program that a line would run, without running any."""
+"""A prelude that makes bash print the name of each program instead of running it."""
 
 BOARD_VERBS = [verb for scope, verbs in VERBS.items() if scope != "remedy" for verb in verbs]
 

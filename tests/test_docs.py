@@ -1,4 +1,4 @@
-"""The documentation is up to date, has no broken links, and builds without warnings."""
+"""Tests that the documentation is up to date, has no broken links, and builds without warnings."""
 
 from __future__ import annotations
 
@@ -47,11 +47,11 @@ def test_generated_tables_are_up_to_date(page: Path) -> None:
     assert text == update_tables(text)
 
 
-def test_every_generated_table_is_on_a_page() -> None:
+def test_every_generated_table_is_used() -> None:
     assert {match[2] for page in PAGES for match in SECTION.finditer(page.read_text(encoding="utf-8"))} == set(TABLES)
 
 
-def test_pages_are_in_the_four_sections_and_in_the_menu() -> None:
+def test_pages_belong_to_known_sections_and_appear_in_menu() -> None:
     names = [page.relative_to(DOCS).with_suffix("").as_posix() for page in DOCS.rglob("*.md")]
     assert len(names) <= MAX_PAGES
     assert {name.partition("/")[0] for name in names} == {
@@ -75,7 +75,8 @@ def test_api_page_documents_every_public_name() -> None:
     page = (DOCS / "reference" / "api.md").read_text(encoding="utf-8")
     listed = set(re.findall(r"(?m)^\.\. auto\w+:: (\S+)$", page))
     modules = [import_module(f"hasim.{module}") for module in PUBLIC_MODULES]
-    assert [name for module in modules for name in module.__all__ if name not in dir(module)] == []  # autodoc uses dir
+    # autodoc uses dir().
+    assert [name for module in modules for name in module.__all__ if name not in dir(module)] == []
     assert [name for name in list_public_names() if not {name, name.rpartition(".")[0]} & listed] == []
 
 
@@ -97,7 +98,7 @@ def test_glossary_is_sorted_and_bilingual() -> None:
 
 
 @pytest.mark.conformance
-def test_the_page_tells_of_the_whole_suite() -> None:
+def test_coverage_page_includes_entire_suite() -> None:
     at_hand = set(conformance.list_cases())
     if not at_hand:
         pytest.skip("the regression suite is absent")
@@ -106,7 +107,7 @@ def test_the_page_tells_of_the_whole_suite() -> None:
     assert at_hand | NEWER_CASES == coverage.cases()
 
 
-def test_accuracy_page_quotes_the_suite_results() -> None:
+def test_accuracy_page_quotes_suite_results() -> None:
     right = min(len(names) for names in conformance.load_baseline().values())
     assert f"| {right} of {len(coverage.cases())} cases |" in (DOCS / "explanation" / "accuracy.md").read_text(
         encoding="utf-8"
@@ -121,13 +122,13 @@ def list_anchors(page: Path) -> set[str]:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
-def test_every_relative_link_leads_somewhere(page: Path) -> None:
+def test_relative_links_resolve(page: Path) -> None:
     tokens = [child for token in MarkdownIt().parse(page.read_text(encoding="utf-8")) for child in token.children or ()]
     dead = []
     for link in {unquote(str(token.attrs[key])) for token in tokens for key in ("href", "src") if key in token.attrs}:
         path, _, anchor = link.partition("#")
         target = (page.parent / path).resolve() if path else page
-        if ":" in path or target.is_relative_to(DOCS / "lessons"):  # the build writes the lesson pages
+        if ":" in path or target.is_relative_to(DOCS / "lessons"):  # Lesson pages are generated during the build.
             continue
         if not target.exists() or (anchor and anchor not in list_anchors(target)):
             dead.append(link)
@@ -150,7 +151,7 @@ def find_broken_links(site: Path) -> list[str]:
     return broken
 
 
-def test_the_lessons_are_on_the_site_in_every_language() -> None:
+def test_site_lists_lessons_in_every_language() -> None:
     menu = (ROOT / "docs" / "index.md").read_text(encoding="utf-8")
     languages = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]
     assert [set(languages)] * 2 == [set(lessons.LANGUAGES), set(lessons.LIVE)]
@@ -158,8 +159,8 @@ def test_the_lessons_are_on_the_site_in_every_language() -> None:
 
 
 @pytest.mark.packaging
-def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> None:
-    """Sphinx warnings are errors: dead links, unreadable pages and missing API names."""
+def test_site_builds_with_lesson_in_each_language(tmp_path: Path) -> None:
+    """Sphinx warnings, such as broken links, invalid pages, and missing API names, are treated as errors."""
     pytest.importorskip("sphinx")
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(tmp_path / "site"), "--lessons", "06"]
     told = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
@@ -188,7 +189,7 @@ def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
-def test_every_module_that_is_named_is_there(page: Path) -> None:
+def test_mentioned_modules_exist(page: Path) -> None:
     """A module may be named relative to the project root, to the package, or by its file name alone."""
     folders = ("hasim", "tests", "notebooks", "docs", "benchmarks", "binder", "scripts")
     known = [path.as_posix() for folder in folders for path in (ROOT / folder).rglob("*.py")]
@@ -198,13 +199,13 @@ def test_every_module_that_is_named_is_there(page: Path) -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
-def test_every_name_that_is_imported_is_there(page: Path) -> None:
+def test_imported_names_exist(page: Path) -> None:
     imports = re.findall(r"from (hasim[\w.]*) import ([\w, ]+)", page.read_text(encoding="utf-8"))
     named = [(module, name.strip()) for module, names in imports for name in names.split(",")]
     assert [(module, name) for module, name in named if not hasattr(import_module(module), name)] == []
 
 
-def test_the_architecture_page_lists_the_enforced_layers() -> None:
+def test_architecture_page_lists_enforced_layers() -> None:
     rows = re.findall(
         r"(?m)^\| ((?:`[a-z0-9_]+(?:/|\.py)`(?:, )?)+) \|",
         (ROOT / "docs" / "explanation/architecture.md").read_text(encoding="utf-8"),
@@ -215,8 +216,8 @@ def test_the_architecture_page_lists_the_enforced_layers() -> None:
     assert [" | ".join(re.findall(r"`([a-z0-9_]+)", row)) for row in rows] == contract["layers"]
 
 
-def test_the_scheduler_is_told_module_by_module() -> None:
-    """docs/explanation/scheduler.md names each of its modules once, with what it answers to."""
+def test_scheduler_page_lists_every_module() -> None:
+    """docs/explanation/scheduler.md has one table row per scheduler module."""
     rows = re.findall(
         r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "explanation/scheduler.md").read_text(encoding="utf-8"), re.M
     )

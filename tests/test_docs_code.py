@@ -1,4 +1,4 @@
-"""Every code block in the documentation is run, or states why it is not. CONTRIBUTING.md describes the markers."""
+"""Tests that every documentation code block is run or explicitly exempt. See CONTRIBUTING.md for the markers."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def test_every_block_is_tested_or_exempt(page: Path) -> None:
 @pytest.mark.parametrize(
     "page", [page for page in PAGES if any(map(CodeBlock.to_cell, BLOCKS[page]))], ids=lambda page: page.stem
 )
-def test_examples_run_and_print_the_quoted_output(page: Path) -> None:
+def test_examples_run_and_print_quoted_output(page: Path) -> None:
     """Refresh the quoted output with ``python -m docs.update PAGE``."""
     assert find_mismatches(run_blocks(BLOCKS[page])) == []
 
@@ -78,11 +78,11 @@ def typed(page: Path) -> Iterator[list[str]]:
 
 
 @pytest.mark.parametrize("page", [page for page in PAGES if any(typed(page))], ids=lambda page: page.stem)
-def test_the_commands_of_a_page_are_understood(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_mentioned_commands_have_valid_syntax(page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The commands may fail on missing files, but not with a usage error."""
     monkeypatch.chdir(tmp_path)
     assert [] == [words for words in typed(page) if main(words) == USAGE]
 
 
-def test_a_wrong_command_would_be_found() -> None:
+def test_invalid_option_returns_usage_status() -> None:
     assert USAGE == main(["link", "--lessons", "5"])

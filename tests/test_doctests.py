@@ -1,4 +1,4 @@
-"""Run the examples in docstrings. Unlike ``--doctest-modules``, this imports only the modules that have some."""
+"""Run the examples in docstrings. Unlike ``--doctest-modules``, this imports only modules that have examples."""
 
 import doctest
 from importlib import import_module
@@ -17,7 +17,7 @@ MODULES = [
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_docstring_examples(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_docstring_examples_pass(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     pyplot.switch_backend("agg")
     results = doctest.testmod(import_module(name), optionflags=doctest.ELLIPSIS, verbose=False)

@@ -1,4 +1,4 @@
-"""Public tutorials can be followed from bare servers. `tests.support.guides` describes the format of the files."""
+"""Tests that public tutorials can be followed from bare servers. See `tests.support.guides` for the format."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ IN_DEFAULT_TIER = ("clusters-from-scratch", "el7-pcs-web", "nfs-drbd", "ubuntu-n
 
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
-def test_guide_names_its_source_and_starts_from_bare_servers(path: Path) -> None:
+def test_guide_names_source_and_starts_from_bare_servers(path: Path) -> None:
     guide = read_guide(path)
     assert guide.title
     assert guide.source
@@ -63,7 +63,7 @@ def check_kill_stops_every_resource(session: Session) -> None:
         "node1# true",
     ],
 )
-def test_player_reports_a_deviation(steps: str) -> None:
+def test_player_reports_unexpected_result(steps: str) -> None:
     with pytest.raises(GuideError, match=f"line {steps.count(chr(10)) + 2}:"):
         play_guide(parse_guide(f"head: scenario=bare\n{steps}"))
 

@@ -5,7 +5,7 @@ An input line may have these additional keys:
 * ``state``: a subset of the resulting state, in which an empty mapping means "none";
 * ``contains``: strings that appear in the standard output or standard error;
 * ``expect``: the standard output, apart from `MASKS`;
-* ``lines``: the same in any order, without continuation backslashes.
+* ``lines``: the lines of the standard output in any order, without continuation backslashes.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ def select(actual: Any, expected: Any) -> Any:
 
 
 def check_session(path: Path, folder: Path) -> None:
-    """Run ``hasim play`` on the inputs alone and check each result."""
+    """Run ``hasim play`` on the inputs, without their expectations, and check each result."""
     lines = read_lines(path)
     inputs = folder / path.name
     stripped = [{key: value for key, value in line.items() if key not in CHECKS} for line in lines]
@@ -79,8 +79,7 @@ def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
     check_session(path, tmp_path)
 
 
-def test_number_of_recorded_checks() -> None:
-    """docs/explanation/accuracy.md quotes these numbers."""
+def test_accuracy_page_quotes_recorded_check_count() -> None:
     checks = sum(len(CHECKS & line.keys()) for path in SESSIONS for line in read_lines(path))
     assert (len(SESSIONS), checks) == (30, 185)
     page = (ROOT / "docs" / "explanation" / "accuracy.md").read_text(encoding="utf-8")
@@ -89,5 +88,5 @@ def test_number_of_recorded_checks() -> None:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_screens_match_article(tmp_path: Path) -> None:
+def test_output_matches_article(tmp_path: Path) -> None:
     check_session(require_shared("tutorial", "tutorial.session.jsonl"), tmp_path)

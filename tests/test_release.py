@@ -1,4 +1,4 @@
-"""The release metadata is consistent."""
+"""Tests that the release metadata is consistent."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.support import ROOT
 
 
 @pytest.mark.packaging
-def test_the_version_is_the_same_wherever_it_stands() -> None:
+def test_version_matches_extension_and_citation() -> None:
     described = ROOT / "hasim" / "lab" / "labextensions" / "hasim" / "package.json"
     extension = json.loads(described.read_text(encoding="utf-8"))
     assert hasim.__version__ == extension["version"]
@@ -23,6 +23,6 @@ def test_the_version_is_the_same_wherever_it_stands() -> None:
     )
 
 
-def test_the_changelog_begins_with_this_version() -> None:
+def test_changelog_starts_with_current_version() -> None:
     heads = re.findall(r"(?m)^## (\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"))
     assert hasim.__version__ == heads[0]

@@ -1,4 +1,4 @@
-"""Every imported distribution is a declared dependency, not only a transitive one."""
+"""Tests that every imported distribution is declared as a direct dependency."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ from tests.support import ROOT
 pytestmark = pytest.mark.packaging
 
 REAL = {"crmsh", "pcs"}
-"""The imports of scripts that run under a real program's Python."""
+"""Packages imported by the scripts that run under a real program's interpreter."""
 NAME = re.compile(r"[\w.-]+")
 
 
 def canonical(name: str) -> str:
-    """Return one spelling of a distribution's name, as package indexes compare them."""
+    """Return the normalized name of a distribution."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
 def declared(*extras: str) -> set[str]:
-    """Return the distributions that pyproject.toml asks for, at run time and with these extras."""
+    """Return the distributions that pyproject.toml requires at run time and for the given extras."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     wanted = [*project["dependencies"]]
     for extra in extras:
@@ -54,7 +54,7 @@ def is_ours(name: str, importer: Path) -> bool:
 
 @cache
 def distributions() -> dict[str, set[str]]:
-    """Import name -> the installed distributions that bring it."""
+    """Map each import name to the installed distributions that provide it."""
     return {name: {canonical(each) for each in found} for name, found in packages_distributions().items()}
 
 

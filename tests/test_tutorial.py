@@ -1,4 +1,4 @@
-"""The scenario of the article from beginning to end: install, configure, fail over, clean up, move and unmove."""
+"""End-to-end test of the article's scenario: install, configure, fail over, clean up, move, and unmove."""
 
 from hasim import Session
 from hasim.cib import Dialect
@@ -22,7 +22,7 @@ STEPS = [
     ("node1", "crm resource move web node1 force", "node1", "node1", (0, 0)),
     ("node1", KILL, "node1", "node1", (1, 0)),
     ("node1", KILL, "node1", "node1", (2, 0)),
-    ("node1", KILL, "node1", None, (3, 0)),  # the forced move has banned node2
+    ("node1", KILL, "node1", None, (3, 0)),  # The forced move banned node2.
     ("node1", "crm resource unmove web", "node2", "node2", (3, 0)),
 ]
 
@@ -34,7 +34,7 @@ def run(session: Session, node: str, command: str) -> str:
     return result.stdout
 
 
-def test_from_bare_servers_to_unmove() -> None:
+def test_tutorial_runs_from_bare_servers_to_unmove() -> None:
     session = Session("bare", dialect="1.1")
     assert session.run("node1", "crm_mon -1").exit == 127
     for node in ADDRESSES:

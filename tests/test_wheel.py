@@ -1,4 +1,4 @@
-"""The wheel builds, installs outside the source tree, and includes its lessons."""
+"""Tests that the wheel builds, installs outside the source tree, and includes the lessons."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def install_wheel(wheel: Path, target: Path) -> None:
 
 
 @pytest.mark.parametrize("page", ["write-exercises.md", "write-exercises-ja.md"])
-def test_documented_exercise_is_solved_and_graded_with_the_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
+def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
     text = (ROOT / "docs" / "how-to" / page).read_text(encoding="utf-8")
     definition, verify, show, submit = re.findall(r"```python\n(.*?)```", text, re.DOTALL)[:4]
     (command,) = re.findall(r"```bash\n(.*?)\n```", text, re.DOTALL)
@@ -72,7 +72,7 @@ def test_documented_exercise_is_solved_and_graded_with_the_wheel(wheel: Path, tm
     assert [row[1] for row in rows] == ["100", "50"]
 
 
-def test_lessons_are_found_in_an_installed_wheel(wheel: Path, tmp_path: Path) -> None:
+def test_installed_wheel_includes_lessons(wheel: Path, tmp_path: Path) -> None:
     install_wheel(wheel, tmp_path / "site")
     code = f"import sys; sys.path.insert(0, {str(tmp_path / 'site')!r})\n{ASK}"
     asked = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
@@ -83,7 +83,7 @@ def test_lessons_are_found_in_an_installed_wheel(wheel: Path, tmp_path: Path) ->
     )
 
 
-def test_the_wheel_holds_the_package_and_nothing_else(wheel: Path) -> None:
+def test_wheel_contains_only_package_files(wheel: Path) -> None:
     names = zipfile.ZipFile(wheel).namelist()
     beside = {name for name in names if ".data/data/share/jupyter/labextensions/hasim/" in name}
     assert {"hasim"} == {name.split("/")[0] for name in names if ".dist-info/" not in name and name not in beside}
@@ -96,13 +96,13 @@ def test_the_wheel_holds_the_package_and_nothing_else(wheel: Path) -> None:
     assert lectures == {Path(name).name for name in names if name.startswith("hasim/course/demos/")}
 
 
-def test_frontend_assets_are_in_the_wheel(wheel: Path) -> None:
+def test_wheel_includes_frontend_assets(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     static = ROOT / "hasim" / "lab" / "static"
     assert [] == [each.name for each in static.iterdir() if f"hasim/lab/static/{each.name}" not in names]
 
 
-def test_an_empty_environment_gets_the_lessons_and_serves_them(wheel: Path, tmp_path: Path) -> None:
+def test_fresh_environment_copies_and_serves_lessons(wheel: Path, tmp_path: Path) -> None:
     """Install the wheel with its dependencies and start `hasim lab` outside the source tree."""
     venv.create(tmp_path / "venv")
     binaries = tmp_path / "venv" / "bin"

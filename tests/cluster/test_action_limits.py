@@ -1,4 +1,4 @@
-"""node-action-limit: so many operations at a time on one node."""
+"""Tests for node-action-limit, the maximum number of concurrent operations per node."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from hasim.session import Session
 SLOW = "".join(
     f"primitive d{number} ocf:pacemaker:Dummy params op_sleep=3 op start timeout=60\n" for number in range(8)
 )
-"""Four on each of two nodes."""
+"""Eight slow resources, four per node."""
 
 
 def most_at_once(session: Session, seconds: int) -> int:
-    """The largest number of starts that were under way on one node at a time."""
+    """Return the peak number of concurrent starts on a single node."""
     most = 0
     for _ in range(seconds):
         session.wait(1)
@@ -27,7 +27,7 @@ def most_at_once(session: Session, seconds: int) -> int:
 
 
 @pytest.mark.parametrize(("limit", "at_once"), [("1", 1), ("2", 2), ("3", 3), ("0", 4)])
-def test_no_more_operations_at_a_time_than_are_allowed(limit: str, at_once: int) -> None:
+def test_node_action_limit_caps_concurrent_operations(limit: str, at_once: int) -> None:
     text = f"property stonith-enabled=false node-action-limit={limit}\nrsc_defaults target-role=Stopped\n{SLOW}"
     session = Session("two-servers", configure=text)
     assert session.run("node1", "crm_attribute -t rsc_defaults -n target-role -v Started").exit == 0

@@ -1,4 +1,4 @@
-"""Alerts: programs on the nodes are told of events, as far as they select them."""
+"""Tests for alert agents and event selection."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def cluster(*commands: str) -> Session:
     return session
 
 
-def test_each_node_tells_of_its_own_operations_and_of_lost_nodes() -> None:
+def test_alerts_report_local_operations_and_lost_nodes() -> None:
     session = cluster("pcs alert create path=/usr/local/bin/tell id=tell options extra=more", DUMMY)
     assert (
         said(session, "node1", "cat /var/log/events")
@@ -42,7 +42,7 @@ def test_each_node_tells_of_its_own_operations_and_of_lost_nodes() -> None:
     )
 
 
-def test_a_selection_is_kept_to() -> None:
+def test_select_filters_alerts() -> None:
     select = "select attributes { color }"
     session = cluster(f'crm configure alert a "/usr/local/bin/tell" {select}', DUMMY)
     session.run("node1", "attrd_updater -n color -U red && attrd_updater -n size -U big")
@@ -53,8 +53,8 @@ def test_a_selection_is_kept_to() -> None:
     assert "resource" not in told
 
 
-def test_the_sample_writes_to_the_recipient() -> None:
-    """The commands are those of Red Hat's manual ("Using the sample alert agents")."""
+def test_sample_agent_writes_to_recipient() -> None:
+    """The commands follow Red Hat's manual ("Using the sample alert agents")."""
     session = cluster()
     for node in session.nodes:
         source = "/usr/share/pacemaker/alerts/alert_file.sh.sample"
@@ -69,7 +69,7 @@ def test_the_sample_writes_to_the_recipient() -> None:
     )
 
 
-def test_a_missing_program_is_only_logged() -> None:
+def test_missing_alert_agent_is_only_logged() -> None:
     session = cluster("pcs alert create path=/nosuch id=a", DUMMY)
     assert session.running() == {"d": ["node1"]}
     assert "could not run /nosuch" in said(session, "node1", "cat /var/log/pacemaker/pacemaker.log")

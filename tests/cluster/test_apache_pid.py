@@ -1,4 +1,4 @@
-"""The agent finds the pid file anew whenever a file that it has read may have changed."""
+"""Tests that the Apache agent looks up the PID file again after a configuration file changes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ CONFIG = "/etc/httpd/conf/httpd.conf"
 
 
 @pytest.mark.parametrize("included", ["/etc/httpd/conf.d/pid.conf", "/run/pid.conf", "/var/log/pid.conf"])
-def test_a_changed_include_is_read_again_wherever_it_is(included: str) -> None:
+def test_changed_include_is_reread_from_any_directory(included: str) -> None:
     machine = Session("tutorial").world.machines["node1"]
     config = machine.files.read(CONFIG)
     machine = machine.with_file(CONFIG, f"{config}\nInclude {included}\n").with_file(included, "PidFile /one.pid\n")

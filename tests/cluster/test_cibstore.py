@@ -1,4 +1,4 @@
-"""The CIB on each node: the same within a partition, saved on disk, chosen by its version when partitions meet."""
+"""Tests for CIB replication, persistence, and versioning."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def versions(world: World) -> list[tuple[int, int, int]]:
 
 
 def restart(node: str, *, meanwhile: str = "") -> object:
-    """Stop the cluster on a node, remove a file, start it again."""
+    """Return an intervention that restarts the cluster on a node, optionally removing a file while it is stopped."""
 
     def intervention(sim: Simulation) -> None:
         systemd.stop(sim, node, "corosync.service")
@@ -26,12 +26,12 @@ def restart(node: str, *, meanwhile: str = "") -> object:
     return intervention
 
 
-def test_all_members_share_one_value() -> None:
+def test_members_share_one_cib_object() -> None:
     world = after(tutorial(), kill_httpd("node1"))
     assert world.stacks["node1"].cib is world.stacks["node2"].cib
 
 
-def test_configuration_raises_the_epoch_and_status_the_updates() -> None:
+def test_config_change_bumps_epoch_and_status_bumps_num_updates() -> None:
     before = tutorial()
     (_, epoch, updates), _ = versions(before)
     configured = versions(after(before, commit("property batch-limit=10")))
@@ -41,7 +41,7 @@ def test_configuration_raises_the_epoch_and_status_the_updates() -> None:
     assert failed[0][2] > updates
 
 
-def test_the_last_change_is_noted_for_configuration_only() -> None:
+def test_last_change_tracks_only_configuration() -> None:
     before = tutorial()
     world = after(before, kill_httpd("node1"))
     for one in (before, world):
@@ -51,7 +51,7 @@ def test_the_last_change_is_noted_for_configuration_only() -> None:
     assert before.stacks["node1"].cib != world.stacks["node1"].cib
 
 
-def test_what_is_on_disk_survives_a_blackout() -> None:
+def test_saved_cib_survives_power_loss() -> None:
     world = after(tutorial(), commit("property batch-limit=10"))
     off = [fault(kind, node=node) for kind in ("power-off", "power-on") for node in ("node1", "node2")]
     world = after(world, lambda sim: [intervention(sim) for intervention in off])
@@ -61,13 +61,13 @@ def test_what_is_on_disk_survives_a_blackout() -> None:
     assert read_statuses(world)["node2"].resources["vip"] == {"node1": "Started"}
 
 
-def test_a_node_without_its_file_gets_it_from_the_others() -> None:
+def test_node_without_cib_file_syncs_from_peer() -> None:
     world = after(tutorial(), restart("node2", meanwhile=PATH))
     assert read_statuses(world)["node2"].resources == read_statuses(world)["node1"].resources
     assert world.machines["node2"].files.read(PATH) == world.machines["node1"].files.read(PATH)
 
 
-def test_removed_everywhere_the_configuration_is_gone() -> None:
+def test_removing_all_cib_files_erases_configuration() -> None:
     def wipe(sim: Simulation) -> None:
         for node in sim.nodes:
             systemd.stop(sim, node, "corosync.service")

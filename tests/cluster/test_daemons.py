@@ -1,4 +1,4 @@
-"""Killing each of the daemons: who comes back, and what the cluster makes of it."""
+"""Tests for recovery after a cluster daemon is killed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ BOTH = {"node1": "online", "node2": "online"}
 
 
 def fail_fast(world: World) -> World:
-    """PCMK_fail_fast=yes on both nodes, which reads it when they boot."""
+    """Set PCMK_fail_fast=yes on both nodes and reboot them to apply it."""
     edits = [
         write(node, "/etc/sysconfig/pacemaker", lambda text: text + "PCMK_fail_fast=yes\n") for node in world.nodes
     ]
@@ -28,7 +28,7 @@ def fail_fast(world: World) -> World:
 @pytest.mark.parametrize("dialect", list(Dialect))
 @pytest.mark.parametrize("role", ROLES)
 @pytest.mark.parametrize("node", ["node1", "node2"])
-def test_a_killed_child_is_respawned_and_the_node_is_a_member_again(dialect: Dialect, role: str, node: str) -> None:
+def test_killed_daemon_is_respawned_and_node_rejoins(dialect: Dialect, role: str, node: str) -> None:
     name = daemon_name(dialect, role)
     world = after(tutorial(dialect), kill_daemon(node, name))
     assert [process.name for process in world.machines[node].processes.find_by_name(name)] == [name]
@@ -36,7 +36,7 @@ def test_a_killed_child_is_respawned_and_the_node_is_a_member_again(dialect: Dia
     assert len(find_running(world)["vip"]) == len(find_running(world)["httpd"]) == 1
 
 
-def test_nobody_monitors_on_a_node_whose_controller_is_dead() -> None:
+def test_monitors_stop_while_controller_is_down() -> None:
     sim = Simulation(tutorial())
     kill_daemon("node2", "pacemaker-controld")(sim)
     sim.wait(50)
@@ -49,7 +49,7 @@ def test_nobody_monitors_on_a_node_whose_controller_is_dead() -> None:
     assert "ping_monitor_10000" in executor.recurring
 
 
-def test_losing_the_dcs_controller_makes_the_other_one_dc_at_once() -> None:
+def test_dc_controller_loss_elects_peer_immediately() -> None:
     world = after(tutorial(), kill_daemon("node1", "pacemaker-controld"))
     elected = next(record for record in world.records if record.kind == "dc")
     assert elected.node == "node2"
@@ -58,8 +58,8 @@ def test_losing_the_dcs_controller_makes_the_other_one_dc_at_once() -> None:
     assert 1000 <= joined.time <= 3000
 
 
-def test_its_attributes_are_gone_from_the_cib_so_the_rule_moves_the_group() -> None:
-    """The daemon still holds the value and never writes it again, as it does not change."""
+def test_controller_loss_erases_attributes_and_moves_group() -> None:
+    """The attribute daemon still holds the value but does not write it again, because it has not changed."""
     world = after(tutorial(), kill_daemon("node1", "pacemaker-controld"))
     assert find_running(world)["vip"] == ["node2"]
     assert "default_ping_set" not in read_statuses(world)["node2"].attributes.get("node1", {})
@@ -68,7 +68,7 @@ def test_its_attributes_are_gone_from_the_cib_so_the_rule_moves_the_group() -> N
     assert held.attributes["default_ping_set"].values["node1"] == "1000"
 
 
-def test_a_killed_attribute_daemon_costs_its_node_all_attributes_until_the_next_ping() -> None:
+def test_attrd_loss_erases_attributes_until_next_ping() -> None:
     world = after(tutorial(), kill_daemon("node2", "pacemaker-attrd"))
     deleted = [r for r in world.records if r.kind == "attribute" and r.details["value"] is None]
     assert {record.details["name"] for record in deleted} == {"#feature-set", "default_ping_set"}
@@ -87,7 +87,7 @@ def test_children_survive_pacemakerd_and_are_adopted() -> None:
 
 
 @pytest.mark.parametrize("name", ["pacemaker-controld", "pacemaker-schedulerd"])
-def test_with_fail_fast_a_dead_daemon_is_a_dead_node(name: str) -> None:
+def test_fail_fast_reboots_node_after_daemon_crash(name: str) -> None:
     world = fail_fast(tutorial())
     holder = find_running(world)["vip"][0]
     other = "node2" if holder == "node1" else "node1"
@@ -100,7 +100,7 @@ def test_with_fail_fast_a_dead_daemon_is_a_dead_node(name: str) -> None:
     assert read_statuses(world)[other].nodes == BOTH, "it boots, and its enabled services start"
 
 
-def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None:
+def test_watchdog_resets_node_six_seconds_after_corosync_crash() -> None:
     def load(sim: Simulation) -> None:
         from dataclasses import replace
 
@@ -117,7 +117,7 @@ def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None
     assert read_statuses(world)["node2"].nodes == BOTH
 
 
-def test_when_corosync_comes_back_everywhere_at_once_every_node_is_back() -> None:
+def test_nodes_rejoin_after_simultaneous_corosync_restart() -> None:
     def both(sim: Simulation) -> None:
         from hasim.linux.services import systemd
 
@@ -130,8 +130,8 @@ def test_when_corosync_comes_back_everywhere_at_once_every_node_is_back() -> Non
     assert read_statuses(world)["node1"].nodes == read_statuses(world)["node2"].nodes == BOTH
 
 
-def test_a_node_that_shuts_down_without_its_attribute_daemon_goes_all_the_same() -> None:
-    """As on two real nodes: its request to shut down stays in the CIB, for no new daemon comes to clear it."""
+def test_shutdown_completes_after_attrd_crash() -> None:
+    """As on real nodes, the shutdown request stays in the CIB because no new attribute daemon starts to clear it."""
     session = Session("tutorial")
     session.run("node1", "reboot")
     session.run("node1", "kill -9 $(pidof pacemaker-attrd)")
@@ -140,7 +140,7 @@ def test_a_node_that_shuts_down_without_its_attribute_daemon_goes_all_the_same()
     assert session.running()["httpd"] == ["node2"]
 
 
-def test_a_new_attribute_daemon_clears_what_its_node_had() -> None:
+def test_restarted_attrd_clears_node_attributes() -> None:
     session = Session("tutorial")
     session.run("node1", "attrd_updater -n spare -U 1; sleep 1")
     assert "spare" in session.run("node1", "cibadmin -Q -o status").stdout
@@ -149,8 +149,8 @@ def test_a_new_attribute_daemon_clears_what_its_node_had() -> None:
     assert "spare" not in session.run("node1", "cibadmin -Q -o status").stdout
 
 
-def test_a_controller_that_is_not_let_go_goes_in_the_end() -> None:
-    """A resource that cannot be stopped holds the node for as long as shutdown-escalation says."""
+def test_blocked_shutdown_escalates_after_timeout() -> None:
+    """A resource that cannot be stopped delays the shutdown until shutdown-escalation expires."""
     session = Session(
         "two-servers",
         configure="property stonith-enabled=false shutdown-escalation=90s\n"
@@ -162,9 +162,11 @@ def test_a_controller_that_is_not_let_go_goes_in_the_end() -> None:
     assert session.run("node1", "pidof pacemaker-controld").exit == 1
 
 
-def test_a_failed_start_is_tried_for_ever_after_the_executor_died() -> None:
-    """As on two real nodes: with the controller's leaving the CIB loses the fail count, but the attribute daemon still
-    has it, and does not write a value that stays the same."""
+def test_failed_start_is_retried_forever_after_executor_crash() -> None:
+    """As on real nodes, the fail count is erased from the CIB when the controller exits.
+
+    The attribute daemon still holds the count and does not write an unchanged value again.
+    """
     text = "property stonith-enabled=false\nprimitive d ocf:pacemaker:Dummy params op_sleep=3 op start timeout=1s\n"
     session = Session("two-servers", configure=text)
     assert session.settle()
@@ -175,15 +177,15 @@ def test_a_failed_start_is_tried_for_ever_after_the_executor_died() -> None:
 
 
 @pytest.mark.parametrize("lost", [fault("power-off", node="node1"), kill_daemon("node1", "pacemaker-attrd")])
-def test_a_new_attribute_writer_writes_what_had_vanished_from_the_cib(lost: Deed) -> None:
-    """A killed controller costs its node the attributes in the CIB; the next writer restores them."""
+def test_new_attribute_writer_restores_erased_attributes(lost: Deed) -> None:
+    """Killing a controller erases its node's attributes from the CIB until another writer is elected."""
     world = after(tutorial(), kill_daemon("node2", "pacemaker-controld"))
     assert "default_ping_set" not in read_statuses(world)["node2"].attributes.get("node2", {})
     world = after(world, lost)
     assert read_statuses(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
 
 
-def test_only_the_dc_needs_its_scheduler() -> None:
+def test_scheduler_crash_restarts_controller_only_on_dc() -> None:
     pids = {
         node: after(tutorial(), kill_daemon(node, "pacemaker-schedulerd")).stacks[node].controller
         for node in ("node1", "node2")
@@ -194,8 +196,8 @@ def test_only_the_dc_needs_its_scheduler() -> None:
 
 @pytest.mark.parametrize("node", ["node1", "node2"])
 @pytest.mark.parametrize("line", ["crm_attribute -n cluster-delay -v 61s", "attrd_updater -n probe -U 1"])
-def test_a_change_beside_a_pulled_cable_stays_with_those_who_are_left(node: str, line: str) -> None:
-    """It waits until the ring stands again, and then reaches no node that is not in it."""
+def test_change_on_unplugged_node_is_not_replicated(node: str, line: str) -> None:
+    """The change is delayed until the new membership forms and then reaches only its members."""
     session = Session("tutorial")
     session.fault("unplug", node=node)
     session.run(node, line)
@@ -206,7 +208,7 @@ def test_a_change_beside_a_pulled_cable_stays_with_those_who_are_left(node: str,
 
 
 @pytest.mark.parametrize(("option", "expected"), [("-N node1", {"node1"}), ("-N node2", {"node2"}), ("", set(BOTH))])
-def test_refresh_probes_only_the_selected_nodes(option: str, expected: set[str]) -> None:
+def test_refresh_probes_only_selected_nodes(option: str, expected: set[str]) -> None:
     session = Session("tutorial")
 
     def read_history(node: str) -> str:

@@ -1,4 +1,4 @@
-"""What happened is told in both languages, from what the records hold."""
+"""Tests for English and Japanese descriptions of event records."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 nod
 
 
 def broken_tutorial() -> Session:
-    """A session in which nearly everything happens that two nodes can do without fencing."""
+    """Return a session with nearly every kind of event that two nodes can produce without fencing."""
     session = Session("tutorial")
     for _ in range(3):
         session.run("node1", KILL)
@@ -47,24 +47,24 @@ def broken_tutorial() -> Session:
 def check(records: list[EventRecord]) -> None:
     for record in records:
         assert translate_record(record, "en") == record.text == describe_record(record)
-        if record.kind != "transition":  # the words of crm_simulate, which nobody translates
+        if record.kind != "transition":  # Output of crm_simulate is not translated.
             said = describe_record(record, "ja")
             assert find_english(said, str(record.details.get("reason") or "_")) == [], said
             assert not said.isascii(), said
 
 
-def test_every_kind_that_is_recorded_has_words() -> None:
+def test_every_record_kind_has_label() -> None:
     assert len(list_kinds()) == 27
     assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in list_kinds())
 
 
-def test_a_broken_and_repaired_cluster_is_told_in_both_languages() -> None:
+def test_failure_and_recovery_events_are_translated() -> None:
     session = broken_tutorial()
     check(session.records())
     assert len({record.kind for record in session.records()}) > 14
 
 
-def test_fencing_is_told_in_both_languages() -> None:
+def test_fencing_events_are_translated() -> None:
     world = after(servers(), commit(FENCED), fault("power-off", node="node2"))
     broken = after(world, fault("host-down", host="192.168.0.250"), fault("power-off", node="node1"))
     assert {"fencing", "fenced"} <= {record.kind for record in world.records}
@@ -74,11 +74,11 @@ def test_fencing_is_told_in_both_languages() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
-def test_recorded_sessions_are_told_in_both_languages(path: Path) -> None:
+def test_recorded_session_events_are_translated(path: Path) -> None:
     check(Session.loads(path.read_text(encoding="utf-8")).records())
 
 
-def test_the_table_of_events_is_in_the_language_of_the_session() -> None:
+def test_events_table_uses_session_language() -> None:
     session = Session("tutorial", lang="ja")
     session.fault("power-off", node="node2")
     assert list(session.events()["text"])[:1] == ["node2 の電源断"]

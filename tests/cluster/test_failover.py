@@ -1,4 +1,4 @@
-"""From a killed process to recovery, failover, cleanup: what was recorded on a real cluster, computed."""
+"""Tests for recovery, failover, and cleanup, based on recordings of a real cluster."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ group web vip httpd
 
 
 def places(world: World) -> dict[str, list[str]]:
-    """Where vip and httpd truly run."""
+    """Return the nodes on which vip and httpd actually run."""
     return {name: nodes for name, nodes in find_running(world).items() if name != "ping"}
 
 
@@ -27,18 +27,18 @@ def counts(world: World) -> dict[str, dict[str, int]]:
     return read_statuses(world)["node1"].failcounts
 
 
-def test_committed_at_once_the_group_is_on_node1() -> None:
+def test_single_commit_places_group_on_node1() -> None:
     world = tutorial()
     assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
     assert read_statuses(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
 
 
-def test_committed_line_by_line_the_group_is_on_node2() -> None:
+def test_line_by_line_commits_place_group_on_node2() -> None:
     world = after(servers(), *(commit(line) for line in ONE_BY_ONE.splitlines()))
     assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
 
 
-def test_a_kill_is_found_within_the_interval_and_repaired_in_about_four_seconds() -> None:
+def test_kill_is_detected_within_interval_and_recovered() -> None:
     world = after(tutorial(), kill_httpd("node1"))
     times = {record.kind: record.time / 1000 for record in reversed(world.records)}
     assert 0 <= times["monitor-failed"] - times["killed"] <= 10.2
@@ -47,7 +47,7 @@ def test_a_kill_is_found_within_the_interval_and_repaired_in_about_four_seconds(
     assert counts(world) == {"httpd": {"node1": 1}}
 
 
-def test_the_third_failure_moves_the_group_and_three_more_stop_httpd() -> None:
+def test_third_failure_moves_group_and_sixth_stops_httpd() -> None:
     world = after(tutorial(), *[kill_httpd("node1")] * 3)
     assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
     assert [record.details["resource"] for record in world.records if record.kind == "ban"] == ["httpd"]
@@ -74,8 +74,8 @@ def test_two_kills_within_one_interval_count_once() -> None:
     assert counts(after(tutorial(), twice)) == {"httpd": {"node1": 1}}
 
 
-def test_a_broken_configuration_file_makes_the_restart_time_out() -> None:
-    """The agent waits for the server until the operation's timeout of 20 s: INFINITY, and over to the other node."""
+def test_broken_config_makes_restart_time_out() -> None:
+    """The start times out after 20 s, which sets the fail count to INFINITY and moves the group."""
     broken = write("node1", "/etc/httpd/conf/httpd.conf", lambda text: text + "BrokenDirective on\n")
     world = after(tutorial(), broken, kill_httpd("node1"))
     assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
@@ -84,8 +84,8 @@ def test_a_broken_configuration_file_makes_the_restart_time_out() -> None:
     assert "Resource agent did not complete within 20s" in [record.details.get("reason") for record in failed]
 
 
-def test_failures_expire_to_the_second() -> None:
-    """failure-timeout=60s: gone 60 to 61 s after the failure."""
+def test_failure_expires_within_one_second_of_timeout() -> None:
+    """With failure-timeout=60s, the fail count is cleared 60 to 61 s after the failure."""
     text = "primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf \\\n"
     text += "statusurl=http://127.0.0.1/server-status op monitor interval=10s meta failure-timeout=60s"
     world = after(tutorial(), commit(text), kill_httpd("node1"))
@@ -98,14 +98,14 @@ def test_failures_expire_to_the_second() -> None:
     assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
 
 
-def test_in_1_1_failures_expire_only_when_the_cluster_looks_again() -> None:
+def test_failures_expire_only_at_recheck_in_1_1() -> None:
     text = "rsc_defaults failure-timeout=60s"
     world = after(tutorial(Dialect.V1_1), commit(text), kill_httpd("node1"))
     assert counts(after(world, wait(300), settled=False)) == {"httpd": {"node1": 1}}
     assert counts(after(world, wait(1000), settled=False)) == {}
 
 
-def test_maintenance_hides_a_failure_until_it_ends() -> None:
+def test_failure_is_not_detected_until_maintenance_ends() -> None:
     world = after(tutorial(), commit("property maintenance-mode=true"), kill_httpd("node1"), wait(30))
     assert places(world) == {"vip": ["node1"], "httpd": []}
     assert counts(world) == {}
@@ -115,7 +115,7 @@ def test_maintenance_hides_a_failure_until_it_ends() -> None:
     assert counts(world) == {"httpd": {"node1": 1}}
 
 
-def test_servers_started_by_hand_on_both_nodes_are_found_and_one_is_kept() -> None:
+def test_multiply_active_server_is_reduced_to_one_instance() -> None:
     def by_hand(sim: Simulation) -> None:
         from hasim.linux.services import systemd
 
@@ -130,17 +130,17 @@ def test_servers_started_by_hand_on_both_nodes_are_found_and_one_is_kept() -> No
     assert sum(r.details["rc"] == 0 and r.details["interval"] == 0 and r.details["failed"] for r in probes) == 2
 
 
-def test_preferring_another_node_moves_nothing_under_infinite_stickiness() -> None:
+def test_location_preference_does_not_override_infinite_stickiness() -> None:
     world = after(tutorial(), commit("location cli-prefer-web web role=Started inf: node2"))
     assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
 
 
-def test_a_ban_moves_it() -> None:
+def test_ban_moves_group() -> None:
     world = after(tutorial(), commit("location cli-ban-web-on-node1 web role=Started -inf: node1"))
     assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
 
 
-def test_a_deleted_address_counts_against_the_vip_and_restarts_httpd_too() -> None:
+def test_deleted_address_fails_vip_and_restarts_httpd() -> None:
     def delete(sim: Simulation) -> None:
         sim.machines["node1"] = sim.machines["node1"].without_address("192.168.0.203")
 
@@ -150,7 +150,7 @@ def test_a_deleted_address_counts_against_the_vip_and_restarts_httpd_too() -> No
     assert begun == ["httpd", "vip", "vip", "httpd"]
 
 
-def test_orphans_of_a_killed_parent_are_ended_before_the_restart() -> None:
+def test_orphaned_workers_are_killed_before_restart() -> None:
     world = after(tutorial(), kill_httpd("node1"))
     servers_now = world.machines["node1"].processes.find_by_name("httpd")
     parents = [process for process in servers_now if process.parent == 1]
@@ -160,7 +160,7 @@ def test_orphans_of_a_killed_parent_are_ended_before_the_restart() -> None:
     assert agent.pid(world.machines["node1"], {}) == parents[0].pid
 
 
-def test_killing_a_worker_is_no_failure() -> None:
+def test_killed_worker_is_not_counted_as_failure() -> None:
     def intervention(sim: Simulation) -> None:
         worker = next(p for p in sim.machines["node1"].processes.find_by_name("httpd") if p.parent != 1)
         kill(sim, "node1", worker.pid, 9)

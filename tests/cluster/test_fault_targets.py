@@ -1,4 +1,4 @@
-"""What a resource lives by is found by taking things away, not by knowing its agent."""
+"""Tests for finding the process, file, or address that a resource depends on, independently of its agent."""
 
 import pytest
 
@@ -25,7 +25,7 @@ def session() -> Session:
     return found
 
 
-def test_each_resource_lives_by_one_thing_where_it_runs(session: Session) -> None:
+def test_fault_target_exists_only_where_resource_runs(session: Session) -> None:
     cib = session.cib()
     assert cib is not None
     running = session.running()
@@ -44,7 +44,7 @@ def test_each_resource_lives_by_one_thing_where_it_runs(session: Session) -> Non
     }
 
 
-def test_a_pid_file_goes_by_the_name_that_the_command_line_has_for_it() -> None:
+def test_pid_file_path_matches_command_line() -> None:
     session = Session("tutorial")
     machine = session.world.machines["node1"]
     server, worker = machine.processes.find_by_name("httpd")[:2]

@@ -32,7 +32,7 @@ def list_fenced(session: Session) -> list[str]:
     return [record.details["target"] for record in session.records() if record.kind == "fenced"]
 
 
-def test_every_known_agent_has_a_model_or_a_stub() -> None:
+def test_every_known_agent_has_model_or_stub() -> None:
     assert set(FENCE_AGENTS) <= set(AGENT_CLASSES)
     for name in AGENT_CLASSES:
         stubs = {f"stonith:{name}"} - SOFTWARE_FENCE_AGENTS - SBD_FENCE_AGENTS
@@ -40,16 +40,16 @@ def test_every_known_agent_has_a_model_or_a_stub() -> None:
 
 
 @pytest.mark.parametrize("agent", ["fence_aws", "fence_vmware_soap", "external/libvirt", "fence_ilo4", "fence_wti"])
-def test_unplugged_node_cannot_reach_a_network_device(agent: str) -> None:
+def test_unplugged_node_cannot_reach_network_device(agent: str) -> None:
     session = inject(f"primitive f stonith:{agent}", "unplug", node="a")
     assert (list_fenced(session), session.running()["app"]) == (["a"], ["b"])
 
 
-def test_unplugged_node_can_use_a_serial_cable() -> None:
+def test_unplugged_node_can_use_serial_cable() -> None:
     assert list_fenced(inject("primitive f stonith:fence_rcd_serial", "unplug", node="a")) == ["b"]
 
 
-def test_cloud_devices_with_fixed_ports_fail_over_after_a_pulled_cable() -> None:
+def test_cloud_devices_with_fixed_ports_fail_over_after_unplug() -> None:
     devices = (
         "primitive fa stonith:fence_gce params port=a pcmk_delay_max=30\n"
         "primitive fb stonith:fence_gce params port=b\n"
@@ -61,7 +61,7 @@ def test_cloud_devices_with_fixed_ports_fail_over_after_a_pulled_cable() -> None
     assert [(outcome.verdict, outcome.nodes) for outcome in result.outcomes] == [(ServiceVerdict.MOVES, ("b",))]
 
 
-def test_fixed_port_is_switched_whichever_node_is_the_target() -> None:
+def test_fixed_port_is_switched_regardless_of_target() -> None:
     session = Session.from_config(CLUSTER + "node 3: c\nprimitive f stonith:fence_gce params port=c")
     session.run("a", "stonith_admin --fence b")
     assert [name for name in "abc" if not session.world.machines[name].on] == ["c"]
@@ -71,7 +71,7 @@ def test_fixed_port_is_switched_whichever_node_is_the_target() -> None:
     "device",
     ["fence_kdump", "external/kdumpcheck", "meatware", "suicide", "external/libvirt params hostlist=b:guest"],
 )
-def test_device_cannot_fence_a_node_that_lost_power(device: str) -> None:
+def test_device_cannot_fence_node_that_lost_power(device: str) -> None:
     session = inject(f"primitive f stonith:{device}", "power-off", node="a")
     assert (list_fenced(session), session.running().get("app", [])) == ([], [])
 
@@ -87,24 +87,24 @@ def test_meatware_succeeds_after_confirmation() -> None:
 
 
 @pytest.mark.parametrize("agent", ["fence_kdump", "meatware"])
-def test_next_level_is_used_after_a_device_has_waited_in_vain(agent: str) -> None:
+def test_next_level_is_used_after_device_timeout(agent: str) -> None:
     session = inject(f"{POWER}primitive f stonith:{agent}\nfencing_topology f power", "power-off", node="a")
     (fenced,) = (record for record in session.records() if record.kind == "fenced")
     assert 60_000 < fenced.time < 75_000
 
 
-def test_crosslink_confirms_only_a_node_that_is_off() -> None:
+def test_crosslink_confirms_only_powered_off_node() -> None:
     device = "primitive f stonith:fence_crosslink"
     assert inject(device, "power-off", node="a").running()["app"] == ["b"]
     assert list_fenced(inject(device, "cut", between=["a", "b"])) == []
 
 
 @pytest.mark.parametrize("device", [PING, "primitive f stonith:fence_evacuate"])
-def test_agent_without_effect_lets_a_service_run_twice(device: str) -> None:
+def test_no_op_agent_lets_service_run_twice(device: str) -> None:
     assert inject(device, "cut", between=["a", "b"]).running()["app"] == ["a", "b"]
 
 
-def test_ping_heuristic_keeps_a_node_without_uplink_from_fencing() -> None:
+def test_ping_heuristic_prevents_fencing_without_uplink() -> None:
     session = Session.from_config(f"{CLUSTER}{POWER}{PING}fencing_topology ping,power")
     session.fault("unreachable", node="a", host="10.0.0.1")
     session.fault("cut", between=["a", "b"])
@@ -141,6 +141,6 @@ def test_unknown_agent_is_reported(agent: str) -> None:
 
 
 @pytest.mark.parametrize("agent", ["fence_gce", "fence_scsi", "meatware", "fence_compute", "suicide"])
-def test_class_of_a_stub_is_listed_as_an_assumption(agent: str) -> None:
+def test_stub_class_is_listed_as_assumption(agent: str) -> None:
     notes = parse_config(f"{CLUSTER}primitive f stonith:{agent}").notes
     assert any(agent in note.describe_handling("ja") for note in notes if note.key in ASSUMPTION_KEYS)

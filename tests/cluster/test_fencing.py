@@ -1,4 +1,4 @@
-"""Fencing: nothing of a node that cannot be trusted starts elsewhere before it is certain that the node is off."""
+"""Tests for fencing, which must complete before a lost node's resources are recovered."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ CUT = fault("cut", between=["node1", "node2"])
 
 
 def fenced(conf: str = SWITCH, *interventions: Deed, **head: object) -> World:
-    """A settled cluster with fence devices, after some interventions."""
+    """Return a settled cluster with fence devices after applying the interventions."""
     return after(servers(**head), commit(BASE + conf), *interventions)  # type: ignore[arg-type]
 
 
@@ -40,7 +40,7 @@ def first(world: World, kind: str) -> int:
     return told(world, kind)[0].time
 
 
-def test_a_lost_node_is_fenced_before_its_resource_starts_elsewhere_and_comes_back() -> None:
+def test_lost_node_is_fenced_before_recovery_and_rejoins() -> None:
     world = fenced(SWITCH, POWER_OFF)
     (operation,) = told(world, "fenced")
     assert operation.details["target"] == "node2"
@@ -53,7 +53,7 @@ def test_a_lost_node_is_fenced_before_its_resource_starts_elsewhere_and_comes_ba
 
 
 @pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BOARDS, False)])
-def test_a_broken_machine_stays_off_and_its_own_board_is_dead(conf: str, taken_over: bool) -> None:
+def test_broken_machine_stays_off_and_bmc_cannot_fence(conf: str, taken_over: bool) -> None:
     broken = fenced(conf, fault("broken", node="node2"))
     assert not broken.machines["node2"].on
     assert find_running(broken)["d"] == (["node1"] if taken_over else [])
@@ -62,22 +62,22 @@ def test_a_broken_machine_stays_off_and_its_own_board_is_dead(conf: str, taken_o
     assert find_running(repaired)["d"] == ["node2"]
 
 
-def test_a_node_is_unclean_until_it_is_fenced() -> None:
+def test_node_is_unclean_until_fenced() -> None:
     world = after(fenced(), POWER_OFF, wait(0), settled=False)
     world = after(world, wait(4.0), settled=False)
     assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
     assert find_running(world)["d"] == []
 
 
-def test_without_a_device_that_answers_it_tries_ten_times_and_recovers_nothing() -> None:
-    """Ten failures, then no further try: as on a real cluster."""
+def test_unreachable_device_blocks_recovery() -> None:
+    """As on a real cluster, fencing is abandoned after ten failures."""
     world = fenced(SWITCH, SWITCH_OFF, POWER_OFF)
     assert len(told(world, "fencing-failed")) == 10
     assert find_running(world) == {"d": [], "sw": []}
     assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
 
 
-def test_without_any_device_the_node_stays_unclean_and_its_resource_stays_away() -> None:
+def test_node_stays_unclean_without_fence_device() -> None:
     world = fenced("")
     assert find_running(world) == {"d": []}
     world = after(world, POWER_OFF)
@@ -85,13 +85,13 @@ def test_without_any_device_the_node_stays_unclean_and_its_resource_stays_away()
     assert not told(world, "fencing")
 
 
-def test_a_device_that_is_not_for_the_target_fences_nothing_and_is_not_asked_again() -> None:
+def test_fencing_fails_once_if_target_is_not_in_host_list() -> None:
     world = fenced(SWITCH.replace('"node1 node2"', "node1"), POWER_OFF)
     assert [record.details["reason"] for record in told(world, "fencing-failed")] == ["No fence device"]
     assert find_running(world)["d"] == []
 
 
-def test_a_banned_device_is_not_used() -> None:
+def test_banned_device_is_not_used() -> None:
     world = fenced(SWITCH + "location ban sw -inf: node1\n", POWER_OFF)
     assert [record.details["reason"] for record in told(world, "fencing-failed")] == ["No fence device"]
 
@@ -107,7 +107,7 @@ def test_a_banned_device_is_not_used() -> None:
         ("primitive i stonith:external/ipmi params hostname=node2 ipaddr=192.168.0.102\n", ["i"]),
     ],
 )
-def test_kinds_of_devices(conf: str, devices: list[str]) -> None:
+def test_each_device_type_fences_target(conf: str, devices: list[str]) -> None:
     (operation,) = told(fenced(conf, POWER_OFF), "fenced")
     assert operation.details["devices"] == devices
 
@@ -115,7 +115,7 @@ def test_kinds_of_devices(conf: str, devices: list[str]) -> None:
 LEVELS = BOARDS + "primitive sw stonith:fence_apc params ip=192.168.0.250\n"
 
 
-def test_levels_of_a_topology_are_tried_in_order() -> None:
+def test_topology_levels_are_tried_in_order() -> None:
     conf = LEVELS + "fencing_topology node1: b1 sw node2: b2 sw\n"
     (operation,) = told(fenced(conf, POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2"]
@@ -124,8 +124,8 @@ def test_levels_of_a_topology_are_tried_in_order() -> None:
 
 
 @pytest.mark.parametrize(("pattern", "device"), [("^node[23]$", "sw"), ("(", "b2"), ("node1", "b2")])
-def test_a_level_may_be_for_all_targets_that_match_a_pattern(pattern: str, device: str) -> None:
-    """Without a level that matches, whatever can do it does it."""
+def test_topology_level_applies_to_targets_matching_pattern(pattern: str, device: str) -> None:
+    """If no level matches, any capable device is used."""
 
     def level(sim: Simulation) -> None:
         access = LiveCluster(sim, "node1")
@@ -136,13 +136,13 @@ def test_a_level_may_be_for_all_targets_that_match_a_pattern(pattern: str, devic
     assert operation.details["devices"] == [device]
 
 
-def test_all_devices_of_a_level_are_off_before_one_is_on() -> None:
+def test_level_turns_all_devices_off_before_any_on() -> None:
     (operation,) = told(fenced(LEVELS + "fencing_topology node2: b2,sw\n", POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2", "sw", "b2", "sw"]
 
 
-def test_a_cut_makes_them_fence_each_other_and_never_runs_a_resource_twice() -> None:
-    """Both race; whoever is faster goes on. A delay on one device decides who."""
+def test_fence_race_never_runs_resource_twice() -> None:
+    """Both nodes try to fence each other, and the delay on one device determines the winner."""
     conf = BOARDS.replace("pcmk_host_list=node1", "pcmk_host_list=node1 pcmk_delay_base=10s")
     sim = Simulation(fenced(conf))
     CUT(sim)
@@ -157,12 +157,12 @@ def test_a_cut_makes_them_fence_each_other_and_never_runs_a_resource_twice() -> 
     assert fencings[0] == "node2"
 
 
-def test_a_device_that_only_pretends_lets_a_resource_run_twice() -> None:
+def test_null_device_lets_resource_run_twice() -> None:
     world = fenced('primitive n stonith:null params hostlist="node1 node2"\n', CUT)
     assert find_running(world)["d"] == ["node1", "node2"]
 
 
-def test_a_node_that_hears_of_its_own_fencing_leaves_but_its_services_go_on() -> None:
+def test_node_notified_of_own_fencing_exits_with_resources_running() -> None:
     def ask(sim: Simulation) -> None:
         LiveCluster(sim, "node1").request_fencing("node2", "reboot", "test.1", timeout=20_000)
 
@@ -173,8 +173,8 @@ def test_a_node_that_hears_of_its_own_fencing_leaves_but_its_services_go_on() ->
     assert find_running(world)["d"] == ["node1", "node2"]
 
 
-def test_a_killed_controller_is_back_before_its_node_would_be_fenced() -> None:
-    """As seen on a real cluster: for a second the node is unclean, then it has joined again."""
+def test_killed_controller_rejoins_before_fencing() -> None:
+    """As on a real cluster, the node is unclean for about a second and then rejoins."""
     sim = Simulation(fenced())
     kill_daemon("node2", "pacemaker-controld")(sim)
     sim.wait(500)
@@ -186,7 +186,7 @@ def test_a_killed_controller_is_back_before_its_node_would_be_fenced() -> None:
     assert find_running(world)["d"] == ["node2"]
 
 
-def test_a_stop_that_fails_gets_its_node_fenced_and_only_then_moves_its_resource() -> None:
+def test_failed_stop_fences_node_before_resource_moves() -> None:
     slow = (
         "primitive w ocf:pacemaker:Dummy params op_sleep=5 op start timeout=20s op monitor interval=30s timeout=20s "
         "op stop timeout=1s\nlocation lw w 100: node2\n"
@@ -201,15 +201,15 @@ def test_a_stop_that_fails_gets_its_node_fenced_and_only_then_moves_its_resource
     assert find_running(world)["w"] == ["node1"]
 
 
-def test_the_dc_that_is_lost_is_fenced_by_the_next_one() -> None:
+def test_lost_dc_is_fenced_by_new_dc() -> None:
     world = fenced(SWITCH, fault("power-off", node="node1"))
     (operation,) = told(world, "fenced")
     assert (operation.details["target"], operation.details["delegate"]) == ("node1", "node2")
     assert read_statuses(world)["node2"].dc == "node2"
 
 
-def test_a_node_that_was_never_seen_is_fenced_at_the_start() -> None:
-    """Booted alone, with no idea of the other: it is made sure to be off before anything starts."""
+def test_unseen_node_is_fenced_at_startup() -> None:
+    """A node that boots alone fences its peer before starting any resource."""
     world = after(fenced(), fault("power-off", node="node2"), settled=True)
     world = after(world, fault("power-off", node="node1"), fault("power-off", node="node2"), settled=False)
     world = after(world, fault("power-on", node="node1"))
@@ -219,14 +219,14 @@ def test_a_node_that_was_never_seen_is_fenced_at_the_start() -> None:
     assert target[0].time < begins[0].time
 
 
-def test_an_action_off_leaves_the_node_off() -> None:
+def test_reboot_action_off_leaves_node_off() -> None:
     world = fenced(SWITCH.replace("params", "params pcmk_reboot_action=off"), POWER_OFF)
     assert not world.machines["node2"].on
     assert read_statuses(world)["node1"].nodes["node2"] == "offline"
     assert find_running(world)["d"] == ["node1"]
 
 
-def test_a_slow_device_delays_the_recovery_and_one_too_slow_fails() -> None:
+def test_slow_device_delays_recovery_or_times_out() -> None:
     quick, slow = fenced(SWITCH, POWER_OFF), fenced(SWITCH.replace("params", "params power_wait=3"), POWER_OFF)
     took = [first(world, "fenced") - first(world, "fencing") for world in (quick, slow)]
     assert took[1] - took[0] == 6000
@@ -235,7 +235,7 @@ def test_a_slow_device_delays_the_recovery_and_one_too_slow_fails() -> None:
     assert find_running(world)["d"] == []
 
 
-def test_a_dead_fencer_fails_what_it_had_under_way() -> None:
+def test_fencer_crash_fails_pending_operations() -> None:
     sim = Simulation(fenced())
     POWER_OFF(sim)
     sim.wait(4000)
@@ -247,7 +247,7 @@ def test_a_dead_fencer_fails_what_it_had_under_way() -> None:
     assert find_running(world)["d"] == ["node2"]
 
 
-def test_the_same_deeds_give_the_same_world() -> None:
+def test_fencing_with_random_delay_is_deterministic() -> None:
     conf = SWITCH.replace("params", "params pcmk_delay_max=9s")
     one, other = (fenced(conf, POWER_OFF) for _ in range(2))
     assert one.records == other.records
@@ -255,19 +255,19 @@ def test_the_same_deeds_give_the_same_world() -> None:
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_every_generation_fences(dialect: Dialect) -> None:
+def test_fencing_works_in_every_dialect(dialect: Dialect) -> None:
     world = fenced(SWITCH, POWER_OFF, dialect=dialect)
     assert find_running(world)["d"] == ["node2"]
     assert len(told(world, "fenced")) == 1
 
 
-def test_host_maps() -> None:
+def test_parse_host_map_returns_ports_by_node() -> None:
     assert parse_host_map("") == {}
     assert parse_host_map("node1:1;node2:2,3") == {"node1": "1", "node2": "2,3"}
 
 
-def test_the_half_with_more_to_lose_gets_a_head_start() -> None:
-    """priority-fencing-delay: whoever runs the important resource is shot later, so it shoots first."""
+def test_priority_fencing_delay_favors_higher_priority_node() -> None:
+    """Fencing of the node with the higher-priority resource is delayed, so that node fences its peer first."""
     for node, loser in (("node1", "node2"), ("node2", "node1")):
         conf = SWITCH + f"primitive big ocf:heartbeat:Dummy meta priority=10\nlocation lb big 100: {node}\n"
         world = after(servers(), commit(BASE.replace("20s\n", "20s priority-fencing-delay=15s\n") + conf))
@@ -278,7 +278,7 @@ def test_the_half_with_more_to_lose_gets_a_head_start() -> None:
         assert targets[:1] == [loser]
 
 
-def test_a_device_serves_one_at_a_time_unless_its_limit_says_otherwise() -> None:
+def test_action_limit_controls_concurrent_fencing() -> None:
     """Two of five nodes are lost at once."""
     nodes = [f"node{number}" for number in range(1, 6)]
     lost = [fault("power-off", node=name) for name in ("node4", "node5")]

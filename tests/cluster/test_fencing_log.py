@@ -1,4 +1,4 @@
-"""The scheduler's log about fencing, and self-fencing after a loss of quorum, in each dialect."""
+"""Tests for scheduler log messages about fencing, and for self-fencing after quorum loss."""
 
 from __future__ import annotations
 
@@ -31,9 +31,7 @@ def create_cluster(dialect: str = "2.1", policy: str = "stop") -> Session:
         ("3.0", "fencing was requested", "Scheduling node node3 for fencing"),
     ],
 )
-def test_reason_precedes_the_decision_and_the_input_is_saved_as_a_warning(
-    dialect: str, reason: str, decision: str
-) -> None:
+def test_fencing_logs_reason_decision_and_pe_warn_file_in_order(dialect: str, reason: str, decision: str) -> None:
     session = create_cluster(dialect)
     session.run("node1", "attrd_updater -N node3 -n terminate -U true")
     session.settle()
@@ -41,7 +39,7 @@ def test_reason_precedes_the_decision_and_the_input_is_saved_as_a_warning(
     assert log.index(f"Cluster node node3 will be fenced: {reason}") < log.index(decision) < log.index("pe-warn-0.bz2")
 
 
-def test_node_is_reported_as_unclean_if_it_cannot_be_fenced_without_quorum() -> None:
+def test_node_is_logged_as_unclean_without_quorum() -> None:
     session = create_cluster()
     session.fault("power-off", node="node2")
     session.fault("power-off", node="node3")
@@ -56,7 +54,7 @@ def test_node_is_reported_as_unclean_if_it_cannot_be_fenced_without_quorum() -> 
     ("dialect", "policy", "stays_on"),
     [("1.1", "suicide", False), ("3.0", "fence", False), ("3.0", "suicide", False), ("2.1", "fence", True)],
 )
-def test_last_node_fences_itself_if_its_release_knows_the_policy(dialect: str, policy: str, stays_on: bool) -> None:
+def test_last_node_self_fences_if_release_supports_policy(dialect: str, policy: str, stays_on: bool) -> None:
     session = create_cluster(dialect, policy)
     session.fault("power-off", node="node2")
     session.fault("power-off", node="node3")
@@ -64,7 +62,7 @@ def test_last_node_fences_itself_if_its_release_knows_the_policy(dialect: str, p
     assert session.world.machines["node1"].on == stays_on
 
 
-def test_node_that_has_never_had_quorum_does_not_fence_itself() -> None:
+def test_node_that_never_had_quorum_does_not_self_fence() -> None:
     session = create_cluster(policy="suicide")
     for node in session.nodes:
         session.fault("power-off", node=node)
@@ -73,7 +71,7 @@ def test_node_that_has_never_had_quorum_does_not_fence_itself() -> None:
     assert not session.view("node1").quorate
 
 
-def test_log_says_why_a_remote_node_is_fenced() -> None:
+def test_remote_node_fencing_reason_is_logged() -> None:
     path = DATA / "remote-sessions" / "fenced-power.session.jsonl"
     head, *lines = map(json.loads, path.read_text("utf-8").splitlines())
     session = Session.from_header(head)

@@ -1,4 +1,4 @@
-"""SIGSTOP and SIGCONT beyond the recorded sessions: other spellings, other dialects, and what is rejected."""
+"""Tests for SIGSTOP and SIGCONT cases that the recorded sessions do not cover."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def test_daemons_ignore_terminal_stop_signals() -> None:
 @pytest.mark.parametrize(
     ("dialect", "message"), [("2.1", "to ipc after 5 tries"), ("3.0", "after 5 attempts and will now be killed")]
 )
-def test_frozen_daemon_is_killed_at_the_fifth_failed_check(dialect: str, message: str) -> None:
+def test_frozen_daemon_is_killed_after_fifth_failed_check(dialect: str, message: str) -> None:
     session = Session("tutorial", dialect=dialect)
     session.run("node2", FREEZE("pacemaker-schedulerd"))
     session.wait(29)
@@ -98,14 +98,14 @@ def test_frozen_daemon_is_killed_at_the_fifth_failed_check(dialect: str, message
     assert message in session.run("node2", "journalctl").stdout
 
 
-def test_frozen_pacemakerd_respawns_a_daemon_only_when_it_continues() -> None:
+def test_frozen_pacemakerd_respawns_daemon_only_after_sigcont() -> None:
     session = Session("tutorial")
     session.run("node2", FREEZE("pacemakerd") + "; kill -9 $(pidof pacemaker-schedulerd); sleep 60")
     assert session.run("node2", "pidof pacemaker-schedulerd").exit == 1
     assert session.run("node2", "pkill -CONT pacemakerd; sleep 1; pidof pacemaker-schedulerd").exit == 0
 
 
-def test_systemd_wakes_a_frozen_service_to_stop_it() -> None:
+def test_systemd_resumes_frozen_service_to_stop_it() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("pacemakerd"))
     assert session.run("node1", "systemctl stop pacemaker").exit == 0
@@ -113,7 +113,7 @@ def test_systemd_wakes_a_frozen_service_to_stop_it() -> None:
     assert session.running()["vip"] == ["node2"]
 
 
-def test_shutdown_without_corosync_escalates_and_leaves_the_resources_running() -> None:
+def test_shutdown_without_corosync_leaves_resources_running() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync"))
     session.run("node1", "systemctl stop pacemaker")
@@ -122,14 +122,14 @@ def test_shutdown_without_corosync_escalates_and_leaves_the_resources_running() 
     assert session.running()["vip"] == ["node1", "node2"]
 
 
-def test_frozen_web_server_counts_as_an_outage() -> None:
+def test_frozen_web_server_counts_as_outage() -> None:
     session = Session("tutorial")
     session.run("node1", "killall -STOP httpd; sleep 5; killall -CONT httpd")
     session.settle()
     assert session.downtime("httpd")["seconds"].tolist() == [5]
 
 
-def test_world_with_a_backlog_can_be_pickled() -> None:
+def test_backlog_can_be_pickled() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync") + "; pkill -9 httpd; sleep 20")
     stack = session.world.stacks["node1"]
@@ -137,7 +137,7 @@ def test_world_with_a_backlog_can_be_pickled() -> None:
     assert pickle.loads(pickle.dumps(stack.backlog)) == stack.backlog
 
 
-def test_freezing_ends_with_a_power_loss() -> None:
+def test_power_cycle_recovers_frozen_node() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync"))
     session.power("node1", on=False)

@@ -1,4 +1,4 @@
-"""What a client of the floating address sees: outages with their beginning, end and kind."""
+"""Tests for the outages that an HTTP client of the virtual IP observes."""
 
 from __future__ import annotations
 
@@ -6,19 +6,19 @@ from hasim import Session
 from hasim.cluster.status.http_client import find_client_outages
 
 
-def test_a_healthy_cluster_has_no_outage() -> None:
+def test_healthy_cluster_has_no_outage() -> None:
     session = Session("tutorial")
     session.wait(3600)
     assert find_client_outages(session.records()) == []
 
 
-def test_a_killed_server_is_missed_from_the_kill_until_the_recovery() -> None:
+def test_killed_server_causes_outage_until_recovery() -> None:
     session = Session("tutorial")
     session.wait(5)
     session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     session.run("node1", "killall -9 httpd")
     session.settle()
-    session.wait(1)  # nobody waits for the client's next question
+    session.wait(1)  # Settling does not wait for the client's next request.
     [outage] = find_client_outages(session.records())
     assert outage.seen == "connection refused"
     assert outage.address == "192.168.0.203"
@@ -26,7 +26,7 @@ def test_a_killed_server_is_missed_from_the_kill_until_the_recovery() -> None:
     assert 1 <= outage.end - outage.start <= 10 + 5
 
 
-def test_a_lost_node_is_missed_for_some_seconds() -> None:
+def test_node_loss_causes_short_outage() -> None:
     session = Session("tutorial")
     session.fault("power-off", node="node1")
     session.settle()
@@ -38,7 +38,7 @@ def test_a_lost_node_is_missed_for_some_seconds() -> None:
     assert [2 <= float(value) <= 6 for value in table["seconds"]] == [True]
 
 
-def test_a_split_is_seen_as_an_address_that_is_there_twice() -> None:
+def test_partition_is_reported_as_duplicate_address() -> None:
     session = Session("tutorial")
     session.fault("cut", between=["node1", "node2"])
     session.settle()
@@ -50,18 +50,18 @@ def test_a_split_is_seen_as_an_address_that_is_there_twice() -> None:
     assert outage.end is not None
 
 
-def test_an_address_that_is_taken_out_of_the_configuration_is_still_missed() -> None:
+def test_client_keeps_polling_address_removed_from_config() -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure property maintenance-mode=true; sleep 5; crm --force configure delete vip")
     session.wait(10)
-    assert find_client_outages(session.records()) == []  # nobody has taken it from the machine yet
+    assert find_client_outages(session.records()) == []  # The address is still assigned to the interface.
     session.run("node1", "ip addr del 192.168.0.203/24 dev ens33")
     session.wait(60)
     [outage] = find_client_outages(session.records())
     assert (outage.address, outage.end) == ("192.168.0.203", None)
 
 
-def test_the_client_goes_over_to_a_new_address_of_the_site() -> None:
+def test_client_switches_to_new_address() -> None:
     session = Session("tutorial")
     for line in ("crm resource stop web", "crm resource param vip set ip 192.168.0.204", "crm resource start web"):
         session.run("node1", line)

@@ -1,4 +1,4 @@
-"""Random faults and commands: the world never breaks, keeps its invariants, and does the same again."""
+"""Tests that random faults and commands preserve invariants and are reproducible."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ KINDS = (kill_something, break_something, type_something, type_something, mend_e
 
 
 def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
-    """Play random inputs, each followed by settling, a short wait or nothing; the last world and all of them."""
+    """Apply random inputs with random pauses, and return the final world and all intermediate worlds."""
     random = Random(seed)
     world, seen = begin, [begin]
     for _ in range(steps):
@@ -121,7 +121,7 @@ def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
 
 
 def check(world: World, settled: bool | None, *, mended: bool) -> None:
-    """What holds in every world."""
+    """Assert the invariants that hold in every world."""
     for nodes in find_running(world).values():
         assert all(world.machines[node].on for node in nodes)
     if not settled:
@@ -139,17 +139,17 @@ def check(world: World, settled: bool | None, *, mended: bool) -> None:
 
 @pytest.mark.parametrize("dialect", list(Dialect))
 @pytest.mark.parametrize("seed", generate_seeds(4))
-def test_two_nodes(seed: int, dialect: Dialect) -> None:
+def test_invariants_hold_with_two_nodes(seed: int, dialect: Dialect) -> None:
     walk(seed, 40, tutorial(dialect))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", generate_seeds(2))
-def test_four_nodes(seed: int) -> None:
+def test_invariants_hold_with_four_nodes(seed: int) -> None:
     walk(seed, 40, tutorial(nodes=["node1", "node2", "node3", "node4"]))
 
 
-def test_the_same_walk_leads_to_the_same_worlds() -> None:
+def test_same_seed_produces_same_worlds() -> None:
     first, path = walk(7, 30, tutorial())
     second, again = walk(7, 30, tutorial())
     assert first == second

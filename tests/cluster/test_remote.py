@@ -1,6 +1,6 @@
-"""Machines without Corosync: remote nodes, guest nodes and containers, in a cluster that runs.
+"""Tests for remote nodes, guest nodes, and bundles in a running cluster.
 
-What real nodes did is in `tests/data/remote-sessions`; here is what no recording has.
+They cover cases that the recordings in `tests/data/remote-sessions` do not.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ MACHINE = "<domain type='kvm'><name>g1</name></domain>\n"
 
 
 def hosts() -> Session:
-    """Two nodes that run the virtual machine g1, a node of the cluster."""
+    """Return a two-node cluster that runs the virtual machine g1 as a guest node."""
     session = Session("two-servers")
     for node in session.nodes:
         session.run(node, "dnf install -y libvirt qemu-kvm && systemctl start libvirtd")
@@ -58,14 +58,14 @@ def settled(session: Session, *inputs: dict[str, object]) -> Session:
 
 
 def runs(session: Session, resource: str) -> list[str]:
-    """Where the cluster and the machines agree that a resource runs."""
+    """Return the nodes that run a resource, asserting that the cluster status agrees with the machines."""
     view = session.view()
     assert view is not None
     assert sorted(view.resources[resource]) == session.running()[resource]
     return session.running()[resource]
 
 
-def test_without_the_common_key_nobody_is_connected() -> None:
+def test_remote_connection_fails_with_mismatched_authkey() -> None:
     session = Session("two-servers", remotes=["web1"])
     session.run("web1", "echo other > /etc/pacemaker/authkey")
     session.write("node1", "/root/site.crm", REMOTE)
@@ -76,7 +76,7 @@ def test_without_the_common_key_nobody_is_connected() -> None:
     assert "Key was rejected by service" in session.run("node1", "crm_mon -1r").stdout
 
 
-def test_what_a_remote_node_says_goes_through_the_cluster_node_that_serves_it() -> None:
+def test_remote_node_commands_are_proxied_through_cluster_node() -> None:
     session = Session("two-servers", remotes=["web1"], configure=REMOTE)
     assert session.run("web1", "crm_mon -1r").stdout == session.run("node2", "crm_mon -1r").stdout.partition("\n")[2]
     assert session.run("web1", "crm_node -n").stdout == "web1\n"
@@ -86,7 +86,7 @@ def test_what_a_remote_node_says_goes_through_the_cluster_node_that_serves_it() 
     assert view.attributes["web1"] == {"size": "5"}
 
 
-def test_a_firewall_before_the_port_keeps_the_connection_out() -> None:
+def test_firewall_blocks_remote_connection() -> None:
     session = Session("two-servers", remotes=["web1"])
     session.run("web1", "systemctl start firewalld")
     session.write("node1", "/root/site.crm", REMOTE)
@@ -97,21 +97,21 @@ def test_a_firewall_before_the_port_keeps_the_connection_out() -> None:
     assert runs(session, "app") == ["web1"]
 
 
-def test_a_remote_node_that_leaves_in_order_is_emptied_first_and_tried_again_later() -> None:
+def test_remote_shutdown_drains_node_and_reconnects_later() -> None:
     session = Session("two-servers", remotes=["web1"], configure=REMOTE, dialect="3.0")
-    assert session.run("web1", "systemctl stop pacemaker_remote && ls /run/*.state").exit  # nothing is left there
+    assert session.run("web1", "systemctl stop pacemaker_remote && ls /run/*.state").exit  # No state files remain.
     session.run("web1", "systemctl start pacemaker_remote")
     assert runs(settled(session), "app") == ["node1"]
     assert runs(settled(session, {"wait": 901}), "app") == ["web1"]
 
 
-def test_a_guest_node_lives_and_dies_with_its_resource() -> None:
+def test_guest_node_follows_virtual_machine_lifecycle() -> None:
     session = hosts()
     assert (runs(session, "vm"), runs(session, "app")) == (["node1"], ["g1"])
     booted = session.world.machines["g1"].booted
     settled(session, {"at": "node1", "run": "crm resource move vm node2"})
     assert (runs(session, "vm"), runs(session, "app")) == (["node2"], ["g1"])
-    assert session.world.machines["g1"].booted == booted  # it has moved while it ran
+    assert session.world.machines["g1"].booted == booted  # Live migration does not reboot the guest.
     settled(session, {"fault": "power-off", "node": "node2"})
     assert not session.world.machines["node2"].on
     assert session.world.machines["g1"].booted != booted or not session.world.machines["g1"].on
@@ -120,7 +120,7 @@ def test_a_guest_node_lives_and_dies_with_its_resource() -> None:
     assert runs(session, "app") == ["node1"]
 
 
-def test_a_bundle_serves_pages_from_its_containers() -> None:
+def test_bundle_serves_pages_from_containers() -> None:
     session = Session("two-servers", cib=BUNDLE)
     assert runs(session, "httpd") == ["site-0", "site-1"]
     pages = [session.run("node1", f"curl -s http://192.168.0.{n}/").stdout for n in (231, 232)]
@@ -139,7 +139,7 @@ def test_a_bundle_serves_pages_from_its_containers() -> None:
         lambda: Session("two-servers", configure=REMOTE, remotes=["web1"]),
     ],
 )
-def test_a_recorded_status_is_gone_on_from(started: Callable[[], Session]) -> None:
+def test_import_resumes_from_recorded_status(started: Callable[[], Session]) -> None:
     real = started()
     cib = real.cib()
     assert cib is not None
@@ -157,7 +157,7 @@ def test_a_recorded_status_is_gone_on_from(started: Callable[[], Session]) -> No
     assert own.running() == real.running()
 
 
-def test_machines_that_the_configuration_needs_are_there_beside_those_asked_for() -> None:
+def test_configured_remotes_are_added_to_requested_remotes() -> None:
     cib = (
         '<cib><configuration><crm_config/><nodes><node id="1" uname="node1"/></nodes><resources>'
         '<primitive id="r1" class="ocf" provider="pacemaker" type="remote"/></resources><constraints/></configuration>'

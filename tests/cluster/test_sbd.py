@@ -1,4 +1,4 @@
-"""SBD: nodes that reset themselves, with shared disks and without."""
+"""Tests for SBD self-fencing with and without shared disks."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def records(session: Session, *kinds: str) -> list[EventRecord]:
     return [record for record in session.records() if record.kind in kinds]
 
 
-def test_without_a_disk_a_node_that_loses_quorum_is_reset_before_it_counts_as_fenced() -> None:
+def test_diskless_node_resets_on_quorum_loss_before_fencing_ends() -> None:
     session = cluster(properties="stonith-watchdog-timeout=10")
     assert "have-watchdog=true" in run(session, "node1", "crm configure show")
     run(session, "node1", ON_3)
@@ -35,7 +35,7 @@ DISK = "/dev/sde"
 ALL = "/dev/sde;/dev/sdf;/dev/sdg"
 
 
-def test_a_message_on_the_disk_resets_its_node() -> None:
+def test_reset_message_on_disk_resets_node() -> None:
     session = cluster(2, DISK)
     assert run(session, "node1", f"sbd -d {DISK} list") == "0\tnode1\tclear\t\n1\tnode2\tclear\t\n"
     begun = session.world.time
@@ -49,7 +49,7 @@ def test_a_message_on_the_disk_resets_its_node() -> None:
     assert run(session, "node1", f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\tclear\t"
 
 
-def test_with_three_disks_a_node_outlives_the_loss_of_one_storage_but_of_two_only_with_its_cluster() -> None:
+def test_node_survives_loss_of_disk_majority_only_with_quorum() -> None:
     session = cluster(3, ALL, properties="stonith-enabled=false")
     for host in ("192.168.0.241", "192.168.0.242"):
         session.fault("host-down", host=host)
@@ -61,7 +61,7 @@ def test_with_three_disks_a_node_outlives_the_loss_of_one_storage_but_of_two_onl
     assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "disks")]
 
 
-def test_frozen_corosync_costs_its_node_without_a_disk() -> None:
+def test_frozen_corosync_resets_diskless_node() -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
     run(session, "node1", ON_3)
     session.settle()
@@ -73,7 +73,7 @@ def test_frozen_corosync_costs_its_node_without_a_disk() -> None:
     assert reset.time < fenced.time
 
 
-def test_suicide_policy_resets_a_node_without_quorum_although_it_reads_its_disk() -> None:
+def test_suicide_policy_resets_inquorate_node_despite_disk_access() -> None:
     session = cluster(3, DISK, properties="stonith-watchdog-timeout=10 no-quorum-policy=suicide")
     session.fault("cut", between=["node3", "node1"])
     session.fault("cut", between=["node3", "node2"])
@@ -81,7 +81,7 @@ def test_suicide_policy_resets_a_node_without_quorum_although_it_reads_its_disk(
     assert [(one.node, one.details["why"]) for one in records(session, "watchdog")] == [("node3", "quorum")]
 
 
-def test_sbd_that_is_frozen_or_killed_costs_its_node() -> None:
+def test_frozen_or_killed_sbd_triggers_watchdog() -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
     run(session, "node3", "pkill -STOP sbd")
     begun = session.world.time
@@ -97,7 +97,7 @@ def test_sbd_that_is_frozen_or_killed_costs_its_node() -> None:
     assert [one.node for one in records(disks, "watchdog")] == ["node2"]
 
 
-def test_pacemaker_ends_where_sbd_does_not_fit_stonith_watchdog_timeout() -> None:
+def test_pacemaker_exits_on_invalid_stonith_watchdog_timeout() -> None:
     session = Session("two-servers")
     run(session, "node1", "crm configure property stonith-watchdog-timeout=10")
     session.settle()
@@ -107,7 +107,7 @@ def test_pacemaker_ends_where_sbd_does_not_fit_stonith_watchdog_timeout() -> Non
     assert "too short (must be >15000ms)" in records(short, "fatal")[0].text
 
 
-def test_a_node_that_was_fenced_does_not_come_back_by_itself_with_startmode_clean() -> None:
+def test_startmode_clean_prevents_start_after_fencing() -> None:
     session = cluster(2, DISK, "SBD_STARTMODE=clean", "stonith-enabled=false")
     run(session, "node1", f"sbd -d {DISK} message node2 reset")
     session.settle()
@@ -118,7 +118,7 @@ def test_a_node_that_was_fenced_does_not_come_back_by_itself_with_startmode_clea
     assert run(session, "node2", "systemctl is-active sbd pacemaker") == "active\nactive\n"
 
 
-def test_external_sbd_raises_a_stonith_timeout_that_is_too_short_and_fences() -> None:
+def test_external_sbd_increases_short_stonith_timeout_and_fences() -> None:
     session = cluster(2, DISK, properties="stonith-timeout=5")
     run(session, "node1", "crm configure primitive s stonith:external/sbd")
     session.settle()
@@ -127,7 +127,7 @@ def test_external_sbd_raises_a_stonith_timeout_that_is_too_short_and_fences() ->
     assert [one.node for one in records(session, "panic")] == ["node2"]
 
 
-def test_sbd_is_started_and_stopped_with_the_cluster_only() -> None:
+def test_sbd_starts_and_stops_only_with_cluster() -> None:
     session = cluster(2, DISK, properties="stonith-enabled=false")
     assert "may be requested by dependency only" in run(session, "node1", "systemctl stop sbd", 4)
     run(session, "node1", "crm cluster stop")
@@ -136,7 +136,7 @@ def test_sbd_is_started_and_stopped_with_the_cluster_only() -> None:
     assert records(session, "watchdog") == []
 
 
-def test_crm_adds_sbd_to_a_cluster() -> None:
+def test_crm_cluster_init_enables_sbd() -> None:
     session = Session("two-servers")
     assert "should specify sbd device" in run(session, "node1", "crm cluster init sbd", 1)
     run(session, "node1", "crm cluster init sbd -s /dev/sde -y")
@@ -145,7 +145,7 @@ def test_crm_adds_sbd_to_a_cluster() -> None:
     assert all(stack.sbd is not None for stack in session.world.stacks.values())
 
 
-def test_pcs_adds_sbd_to_a_cluster_and_has_it_break_ties() -> None:
+def test_pcs_enables_sbd_with_tie_breaker() -> None:
     session = Session("two-servers")
     run(session, "node1", "pcs cluster stop --all")
     assert "does not exist on node 'node2'" in run(session, "node1", "pcs stonith sbd enable", 1)

@@ -1,4 +1,4 @@
-"""The table of settings is complete, its recordings set what they claim, and all other settings cause a warning."""
+"""Tests for the table of supported settings and the warnings about unsupported settings."""
 
 from __future__ import annotations
 
@@ -96,19 +96,19 @@ def test_table_is_complete(scope: SettingScope) -> None:
 
 
 @parametrize_rows(SettingSupport.RECORDED)
-def test_recording_sets_the_setting(scope: SettingScope, setting: Setting) -> None:
+def test_recording_uses_setting(scope: SettingScope, setting: Setting) -> None:
     uses = [use for use in collect_uses(setting.recording) if use.scope is scope]
     assert any(setting.name in (use.name, str(use)) for use in uses)
 
 
 @parametrize_rows(SettingSupport.SCHEDULER)
-def test_scheduler_reads_the_setting(scope: SettingScope, setting: Setting) -> None:
+def test_scheduler_reads_setting(scope: SettingScope, setting: Setting) -> None:
     sources = (ROOT / "hasim" / "core").rglob("*.py")
     assert any(f'"{setting.name}"' in path.read_text(encoding="utf-8") for path in sources)
 
 
 @parametrize_rows(*WARNED)
-def test_import_warns_about_the_setting(scope: SettingScope, setting: Setting) -> None:
+def test_import_warns_about_setting(scope: SettingScope, setting: Setting) -> None:
     name, _, value = setting.name.partition("=")
     value = value or {"true": "false", "false": "true"}.get(setting.default, "7")
     notes = parse_config(build_cib(scope, name, value)).notes
@@ -117,7 +117,7 @@ def test_import_warns_about_the_setting(scope: SettingScope, setting: Setting) -
     assert all(f"{name}={value}" in note.describe_handling(lang) for lang in ("en", "ja"))
 
 
-def test_defaults_match_the_metadata() -> None:
+def test_defaults_match_metadata() -> None:
     for name, default in properties.PROPERTIES.items():
         assert SETTINGS[CLUSTER][name].default in ("", default)
 
@@ -159,7 +159,7 @@ def test_command_warns_once(command: str, setting: str) -> None:
     assert session.run("node1", "crm configure property batch-limit=5").stderr == ""
 
 
-def test_session_warns_about_its_initial_configuration(tmp_path: Path) -> None:
+def test_session_warns_about_initial_configuration(tmp_path: Path) -> None:
     text = "primitive app Dummy\nproperty stonith-enabled=false remove-after-stop=true"
     with pytest.warns(UserWarning, match="not simulated: remove-after-stop=true"):
         Session.from_config(text)
@@ -171,7 +171,7 @@ def test_session_warns_about_its_initial_configuration(tmp_path: Path) -> None:
         Session("tutorial")
 
 
-def test_ignored_setting_is_reported_once_as_a_gap_of_the_check() -> None:
+def test_ignored_setting_is_reported_once_as_import_gap() -> None:
     typed = Session("tutorial")
     assert OutageSearch(typed).list_import_gaps() == []
     typed.run("node1", "crm_attribute -n remove-after-stop -v true")
@@ -182,7 +182,7 @@ def test_ignored_setting_is_reported_once_as_a_gap_of_the_check() -> None:
         assert "remove-after-stop=true" in gap
 
 
-def test_lessons_use_no_setting_that_causes_a_warning() -> None:
+def test_lessons_use_no_unsupported_settings() -> None:
     names = "|".join(setting.name for scope, setting in ROWS if setting.support in WARNED and scope is not OPERATION)
     paths = [*(ROOT / "notebooks" / "source").rglob("*.md"), *(ROOT / "hasim" / "course").rglob("*.py")]
     assert any(path.suffix == ".md" for path in paths)

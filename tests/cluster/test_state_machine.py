@@ -1,7 +1,7 @@
-"""Thousands of random faults and commands: no crash, and what must hold in every world holds.
+"""Stateful property-based tests that check invariants under random faults and commands.
 
-`pytest --hypothesis-seed=N` plays other inputs; HASIM_INPUTS sets how many. On every day they are the same few
-thousand, which find what a change has broken; what was never right is found by other ones, and by more of them.
+The default seed is fixed, which detects regressions. To search for new bugs, pass `--hypothesis-seed=N` to pytest
+or raise the number of inputs with HASIM_INPUTS.
 """
 
 from __future__ import annotations
@@ -36,20 +36,20 @@ INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
 SHARES = 8
 STEPS = 40
 EXPIRY = "clear_failcount"
-"""That a failure has expired is noticed at the next recheck, for which settling does not wait."""
+"""An expired failure is cleared at the next recheck, which settling does not wait for."""
 FORGOTTEN = {"cleanup", "expired", "lost"}
 LOSSES = {"membership", "node-lost", "killed", "panic", "watchdog", "fault", "join", "dc"}
 
 
 def fingerprint(world: World) -> str:
-    """All that a world holds, byte for byte."""
-    with patch.object(Cib, "__repr__", lambda cib: repr(cib.root)):  # the usual reprs are summaries
+    """Return a hash of the complete state of a world."""
+    with patch.object(Cib, "__repr__", lambda cib: repr(cib.root)):  # The default repr is only a summary.
         text = repr([getattr(world, field.name) for field in fields(world)])
     return sha256(text.encode()).hexdigest()
 
 
 class Cluster(RuleBasedStateMachine):
-    """A session under random inputs. `played` counts them over all `runs`."""
+    """A state machine that applies random inputs to a session. `played` counts the inputs across all `runs`."""
 
     played = 0
     runs = 0
@@ -73,7 +73,7 @@ class Cluster(RuleBasedStateMachine):
 
     @rule(data=st.lists(inputs(), min_size=1, max_size=3))
     def undone(self, data: list[dict[str, Any]]) -> None:
-        """What is undone leaves no trace, and done again it is the same."""
+        """Check that undo restores the previous world and redo restores the later one."""
         world, mark = self.session.world, fingerprint(self.session.world)
         for each in data:
             self.play(self.session, each)
@@ -89,7 +89,7 @@ class Cluster(RuleBasedStateMachine):
 
     @rule(data=st.lists(inputs(), min_size=1, max_size=3))
     def forked(self, data: list[dict[str, Any]]) -> None:
-        """Forks do not touch each other, and the same inputs lead both to the same world."""
+        """Check that forks are independent and reach the same world from the same inputs."""
         twin, world, past = self.session.fork("twin"), self.session.world, len(self.session.history)
         for each in data:
             self.play(twin, each)
@@ -146,8 +146,8 @@ class Cluster(RuleBasedStateMachine):
         if self.last is None or self.last.input.to_json() != {"settle": True}:
             return
         if not self.last.settled:
-            # Two sides that are cut apart and care for no quorum fence each other for ever.
-            # And a start fails for ever where the attribute daemon remembers a fail count that the CIB has lost.
+            # Two cases never settle: partitions that ignore quorum fence each other forever, and a start fails forever
+            # if the attribute daemon holds a fail count that the CIB has lost.
             fenced = [record for record in self.last.records if record.kind == "fenced"]
             starts = [record for record in self.last.records if re.fullmatch("start of .*: error", record.text)]
             assert len(fenced) > 1 or len(starts) > 10, "settling came to its end"
@@ -161,7 +161,7 @@ class Cluster(RuleBasedStateMachine):
             assert [] == [action.operation_key for action in wanted], dc
 
     def teardown(self) -> None:
-        """The session played again gives the same world, and real programs agree with what came of it."""
+        """Check that replaying the session gives the same world and that the real programs accept the result."""
         if not hasattr(self, "session"):
             return
         self.session.settle()
@@ -173,7 +173,7 @@ class Cluster(RuleBasedStateMachine):
                 self.asked(Cluster.outside, dc)
 
     def asked(self, folder: Path, dc: str) -> None:
-        """The real programs accept the CIB and want nothing."""
+        """Check that the real programs accept the CIB and schedule no actions."""
         cib, file, graph = self.session.cib(dc), folder / "cib.xml", folder / "graph.xml"
         assert cib is not None
         file.write_text(cib.text(), encoding="utf-8")
@@ -187,25 +187,25 @@ class Cluster(RuleBasedStateMachine):
 
 
 def _watched_in_part(cluster: WorkingSet) -> set[str]:
-    """Resources active on several nodes of which one is in maintenance: 2.1 goes on watching them on the others."""
+    """Return multiply active resources with a node in maintenance, which 2.1 still monitors on the other nodes."""
     several = [leaf for leaf in cluster.leaves() if len(leaf.current_nodes) > 1]
     return {leaf.id for leaf in several if any(node.maintenance for node in leaf.current_nodes)}
 
 
 def real(command: list[str]) -> None:
-    """Run a real program, which must be content."""
+    """Run a real program and assert that it succeeds."""
     files = [Path(each) for each in command if each.startswith("/")]
     done = oracle_cache.run([require_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
     assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
 
 
 def online(found: ClusterStatus, resource: str) -> dict[str, str]:
-    """Where a view has a resource on nodes that are there."""
+    """Return the roles of a resource on the nodes that are not offline."""
     return {node: role for node, role in found.resources[resource].items() if found.nodes[node] != "offline"}
 
 
 def counts(world: World, node: str) -> dict[tuple[str, str], int] | None:
-    """The fail counts that a node knows, by resource and host."""
+    """Return the fail counts known to a node, by resource and host."""
     found = read_status(world, node)
     if found is None:
         return None
@@ -213,7 +213,7 @@ def counts(world: World, node: str) -> dict[tuple[str, str], int] | None:
 
 
 def leaders(world: World) -> list[str]:
-    """The nodes that lead their part of the cluster, are idle, and do not wait for a fencing that fails."""
+    """Return the DCs that are idle and have no unclean peers."""
     controllers = {node: world.stacks[node].controller for node in world.nodes if world.machines[node].on}
     idle = [node for node, one in controllers.items() if one is not None and one.state == "S_IDLE"]
     views = [(node, read_status(world, node)) for node in idle]
@@ -221,7 +221,7 @@ def leaders(world: World) -> list[str]:
 
 
 def walk(number: int, inputs_wanted: int) -> None:
-    """Play so many inputs or a few more, in runs of some dozens."""
+    """Apply at least `inputs_wanted` random inputs, in runs of a few dozen steps."""
     print(f"--hypothesis-seed={SEED}, share {number}: {inputs_wanted} inputs")
     begun, turn = Cluster.played, 0
     chosen = settings(
@@ -248,12 +248,12 @@ def outside(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-def test_a_few_hundred_random_inputs() -> None:
+def test_invariants_hold_for_random_inputs() -> None:
     walk(SHARES, 300)
 
 
 @pytest.mark.differential
 @pytest.mark.usefixtures("outside")
 @pytest.mark.parametrize("share", range(SHARES))
-def test_thousands_of_random_inputs(share: int) -> None:
+def test_real_programs_accept_state_after_random_inputs(share: int) -> None:
     walk(share, INPUTS // SHARES)

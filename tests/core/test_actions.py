@@ -1,4 +1,4 @@
-"""Keys, edges, digests, and when an action goes into the transition."""
+"""Tests for action keys, ordering edges, digests, and inclusion in the transition graph."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ MONITOR = '<operations><op id="{0}-m" name="monitor" interval="10s"/></operation
 
 
 def action(id: int, flags: int = RUNNABLE, *, online: bool = True, task: str = "start") -> Action:
-    """An action without a resource on a node."""
+    """Return an action on node n1 that has no resource."""
     return Action(id, f"x_{task}_0", task, None, Node("1", "n1", online=online), flags)
 
 
@@ -40,11 +40,11 @@ def action(id: int, flags: int = RUNNABLE, *, online: bool = True, task: str = "
         ("nonsense", ("nonsense", "", 0)),
     ],
 )
-def test_keys_are_taken_apart(key: str, parts: tuple[str, str, int]) -> None:
+def test_split_key_returns_resource_task_and_interval(key: str, parts: tuple[str, str, int]) -> None:
     assert split_key(key) == parts
 
 
-def test_an_edge_is_added_once_for_each_meaning() -> None:
+def test_connect_skips_duplicate_edges() -> None:
     first, then = action(1), action(2)
     added = [
         connect(first, then, flags) for flags in (ORDERED, ORDERED, THEN_IMPLIES_FIRST, ORDERED | THEN_IMPLIES_FIRST, 0)
@@ -53,7 +53,7 @@ def test_an_edge_is_added_once_for_each_meaning() -> None:
     assert (len(first.after), len(then.before)) == (2, 2)
 
 
-def test_the_first_reason_stays_unless_overwritten() -> None:
+def test_set_reason_keeps_first_reason_unless_overwritten() -> None:
     given = action(1)
     first, second, third = (Reason(ReasonKind.REQUIRED, resource, "start") for resource in "abc")
     for reason, overwrite in ((first, False), (second, False), (None, True)):
@@ -63,7 +63,7 @@ def test_the_first_reason_stays_unless_overwritten() -> None:
     assert str(given.reason) == "required c start"
 
 
-def test_a_flag_is_cleared_once() -> None:
+def test_clear_reports_change_only_once() -> None:
     given = action(1, OPTIONAL | RUNNABLE)
     assert [clear(given, OPTIONAL, action(2)), clear(given, OPTIONAL, action(2))] == [True, False]
 
@@ -81,11 +81,11 @@ def test_a_flag_is_cleared_once() -> None:
         (action(1, online=False, task="stonith"), True),
     ],
 )
-def test_what_goes_into_the_transition(given: Action, expected: bool) -> None:
+def test_eligibility_depends_on_flags_and_node_state(given: Action, expected: bool) -> None:
     assert is_eligible(given) is expected
 
 
-def test_digests_sort_names_and_leave_meta_attributes_out() -> None:
+def test_digest_sorts_names_and_excludes_meta_attributes() -> None:
     given = {"b": '1"<', "a": "2", "CRM_meta_timeout": "20000", "CRM_meta_on_node": "n1", "crm_feature_set": "3"}
     assert parameter_digest(given) == parameter_digest({"a": "2", "b": '1"<'})
     assert parameter_digest(given, recurring=True) != parameter_digest(given)
@@ -93,7 +93,7 @@ def test_digests_sort_names_and_leave_meta_attributes_out() -> None:
 
 
 def graph_of(document: Cib) -> dict[str, set[str]]:
-    """Every action of the transition ("key node") with what it waits for."""
+    """Map each action of the transition (as "key node") to its inputs."""
     graph = schedule(document, NOW).graph
     names = {id: f"{each.operation_key} {each.node}".strip() for id, each in graph.actions.items()}
     found = {}
@@ -103,7 +103,7 @@ def graph_of(document: Cib) -> dict[str, set[str]]:
     return found
 
 
-def test_a_start_waits_for_all_probes_and_its_monitor_for_it() -> None:
+def test_start_follows_probes_and_precedes_monitor() -> None:
     assert graph_of(cib(primitive("a", MONITOR.format("a")))) == {
         "a_monitor_0 n1": set(),
         "a_monitor_0 n2": set(),
@@ -112,7 +112,7 @@ def test_a_start_waits_for_all_probes_and_its_monitor_for_it() -> None:
     }
 
 
-def test_a_group_starts_member_by_member_between_its_milestones() -> None:
+def test_group_members_start_in_order_between_pseudo_actions() -> None:
     idle = "".join(history(name, operation(name, "monitor", 7)) for name in "ab")
     probed = {"n1": idle, "n2": idle}
     assert graph_of(cib(collective("group", "g", primitive("a"), primitive("b")), histories=probed)) == {
@@ -123,7 +123,7 @@ def test_a_group_starts_member_by_member_between_its_milestones() -> None:
     }
 
 
-def test_actions_carry_what_the_executor_needs() -> None:
+def test_graph_actions_include_executor_attributes() -> None:
     parameters = '<instance_attributes id="p"><nvpair id="p1" name="fake" value="1"/></instance_attributes>'
     graph = schedule(cib(primitive("a", parameters + MONITOR.format("a")), nodes=("n1",)), NOW).graph
     monitor = next(each for each in graph.actions.values() if each.interval_ms)
@@ -142,7 +142,7 @@ def test_actions_carry_what_the_executor_needs() -> None:
     assert probe.target_rc == 7
 
 
-def test_every_blocked_action_tells_why() -> None:
+def test_blocked_action_has_reason() -> None:
     started = schedule(cib(primitive("a")).with_root_attributes({"have-quorum": "0"}), NOW)
     start = next(each for each in started.actions if each.task == "start")
     assert (start.runnable, str(start.reason)) == (False, "no quorum")

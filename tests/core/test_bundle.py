@@ -1,4 +1,4 @@
-"""Bundles: what a few lines of configuration stand for, and where it all goes."""
+"""Tests for bundle expansion and placement."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def unpacked(text: str) -> Bundle:
     return found
 
 
-def test_each_replica_has_a_container_an_address_and_a_connection() -> None:
+def test_replica_has_container_address_and_connection() -> None:
     web = unpacked(bundle(primitive("httpd"), network=RANGE))
     names = [part.id for part in web.children]
     assert names == [
@@ -46,7 +46,7 @@ def test_each_replica_has_a_container_an_address_and_a_connection() -> None:
 
 
 @pytest.mark.parametrize(("agent", "restart"), [("docker", " --restart=no"), ("podman", "")])
-def test_a_container_is_run_with_what_it_needs(agent: str, restart: str) -> None:
+def test_container_run_options_include_mounts_ports_and_hosts(agent: str, restart: str) -> None:
     container = unpacked(bundle(primitive("httpd"), agent=agent, network=RANGE)).replicas[0].container
     assert parameters(container)["run_opts"] == (
         f"{restart} -h web-0 -e PCMK_stderr=1 -e PCMK_remote_port=3121"
@@ -56,30 +56,30 @@ def test_a_container_is_run_with_what_it_needs(agent: str, restart: str) -> None
     )
 
 
-def test_without_address_or_port_nobody_reaches_what_is_bundled() -> None:
+def test_bundle_with_primitive_requires_address_or_control_port() -> None:
     assert "web" not in unpack_cluster(cib(bundle(primitive("httpd"))), NOW).by_id
 
 
-def test_the_primitive_runs_on_the_guest_nodes_of_its_own_containers() -> None:
+def test_bundled_primitive_runs_on_bundle_nodes() -> None:
     decision = schedule(cib(bundle(primitive("httpd"), network=RANGE)), NOW)
     by_id = decision.cluster.by_id
     assert {by_id[f"web-podman-{n}"].assigned.name for n in (0, 1)} == {"n1", "n2"}
     assert [by_id[f"httpd:{n}"].assigned.name for n in (0, 1)] == ["web-0", "web-1"]
 
 
-def test_nothing_else_is_considered_for_the_inside_of_a_container() -> None:
+def test_other_resources_are_not_scored_on_bundle_nodes() -> None:
     decision = schedule(cib(bundle(primitive("httpd"), network=RANGE) + primitive("app")), NOW)
     considered = {record.node for record in decision.scores if record.resource == "app"}
     assert considered == {"n1", "n2"}
 
 
-def test_a_connection_without_an_address_uses_that_of_the_host() -> None:
+def test_connection_without_address_uses_host_name() -> None:
     decision = schedule(cib(bundle(primitive("httpd"), network='control-port="9999"')), NOW)
     starts = [a for a in decision.graph.actions.values() if a.operation_key in ("web-0_start_0", "web-1_start_0")]
     assert [start.attributes["addr"] for start in starts] == [start.node for start in starts]
 
 
-def test_nobody_is_promoted_without_a_promotion_score() -> None:
+def test_replica_is_not_promoted_without_promotion_score() -> None:
     inside = primitive("db", agent="ocf:pacemaker:Stateful")
     text = bundle(inside, options='promoted-max="1" replicas="2"', network=RANGE)
     decision = schedule(cib(text), NOW)
@@ -87,7 +87,7 @@ def test_nobody_is_promoted_without_a_promotion_score() -> None:
     assert {decision.cluster.by_id[f"db:{n}"].next_role for n in (0, 1)} == {Role.UNPROMOTED}
 
 
-def test_containers_alone_need_no_connection() -> None:
+def test_bundle_without_primitive_has_no_connection() -> None:
     web = unpacked(bundle())
     assert [part.id for part in web.children] == ["web-podman-0", "web-podman-1"]
     assert web.inner is None

@@ -1,4 +1,4 @@
-"""Every score is the sum of its causes, explaining changes nothing, and it costs little."""
+"""Tests for the correctness and overhead of recording score causes."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_se
 
 @make_settings(150)
 @given(clusters())
-def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
+def test_causes_sum_to_score_and_do_not_affect_decision(cib: Cib) -> None:
     plain, explained = schedule(cib, NOW), schedule(cib, NOW, explain=True)
     assert [record.text() for record in plain.scores] == [record.text() for record in explained.scores]
     for record in explained.scores:
@@ -27,12 +27,12 @@ def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
 @pytest.mark.slow
 @make_settings(150)
 @given(clusters(ClusterFeatures(max_resources=2)))
-def test_who_does_not_ask_gets_no_causes(cib: Cib) -> None:
+def test_causes_are_not_recorded_by_default(cib: Cib) -> None:
     assert not any(record.causes for record in schedule(cib, NOW).scores)
 
 
 @pytest.mark.slow
-def test_explaining_costs_little() -> None:
+def test_explain_overhead_is_bounded() -> None:
     """Explaining takes less than three times as many function calls as a plain decision."""
     cibs: list[Cib] = []
 

@@ -1,4 +1,4 @@
-"""Colocations: with, apart, in sets, by attribute, by role; and how dependents' wishes travel."""
+"""Tests for colocation constraints and the propagation of dependents' scores."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ AB = primitive("a") + primitive("b")
 LIKES_N2 = '<rsc_location id="l" rsc="a" node="n2" score="10"/>'
 
 
-def test_a_primary_goes_where_its_dependent_wants_to_be() -> None:
+def test_primary_inherits_dependent_location_score() -> None:
     cluster = placed(cib(AB, together("a", "b") + LIKES_N2))
     assert nodes_of(cluster) == {"a": "n2", "b": "n2"}
     assert last_scores(cluster, "b") == {"n1": 0, "n2": 10}
@@ -25,38 +25,38 @@ def test_a_primary_goes_where_its_dependent_wants_to_be() -> None:
 
 
 @pytest.mark.parametrize(("score", "wish"), [("500000", 5), ("1", 1), ("-500000", -5)])
-def test_a_weaker_colocation_passes_on_a_part_of_the_wish_but_at_least_one(score: str, wish: int) -> None:
+def test_finite_colocation_scales_inherited_score(score: str, wish: int) -> None:
     cluster = placed(cib(AB, together("a", "b", score) + LIKES_N2))
     assert last_scores(cluster, "b") == {"n1": 0, "n2": wish}
 
 
-def test_resources_are_kept_apart() -> None:
+def test_anti_colocation_separates_resources() -> None:
     assert len(set(nodes_of(placed(cib(AB, together("a", "b", "-INFINITY") + LIKES_N2))).values())) == 2
 
 
-def test_a_mandatory_dependent_stays_down_without_its_primary() -> None:
+def test_mandatory_dependent_stops_without_primary() -> None:
     cluster = placed(cib(primitive("a") + primitive("b", target_role="Stopped"), together("a", "b")))
     assert nodes_of(cluster) == {"a": "", "b": ""}
 
 
-def test_an_optional_dependent_does_not() -> None:
+def test_optional_dependent_runs_without_primary() -> None:
     cluster = placed(cib(primitive("a") + primitive("b", target_role="Stopped"), together("a", "b", 100)))
     assert nodes_of(cluster) == {"a": "n1", "b": ""}
 
 
-def test_loops_and_unknown_names_are_harmless() -> None:
+def test_colocation_loops_and_unknown_resources_are_tolerated() -> None:
     constraints = together("a", "b") + together("b", "a") + together("a", "a", 5)
     constraints += together("a", "x") + together("", "")
     assert len(set(nodes_of(placed(cib(AB, constraints))).values())) == 1
 
 
-def test_an_active_primary_ignores_what_has_no_influence() -> None:
+def test_active_primary_ignores_dependent_without_influence() -> None:
     ban = '<rsc_location id="l" rsc="a" node="n1" score="-INFINITY"/>'
     resources = primitive("a", critical="false") + primitive("b", resource_stickiness=1)
     assert nodes_of(placed(cib(resources, together("a", "b") + ban, running={"b": "n1"}))) == {"a": "", "b": "n1"}
 
 
-def test_nodes_may_count_as_one_place() -> None:
+def test_node_attribute_colocation_matches_equal_values() -> None:
     rack = 'node-attribute="rack"'
     ban = '<rsc_location id="l" rsc="a" node="n2" score="-INFINITY"/>'
     at = '<rsc_location id="m" rsc="b" node="n2" score="INFINITY"/>'
@@ -65,7 +65,7 @@ def test_nodes_may_count_as_one_place() -> None:
     assert nodes_of(placed(document)) == {"a": "n1", "b": "n2"}
 
 
-def test_a_set_chains_its_resources() -> None:
+def test_sequential_set_colocates_consecutive_resources() -> None:
     members = "".join(f'<resource_ref id="{name}"/>' for name in "abc")
     members = f'<resource_set id="set">{members}</resource_set>'
     constraint = f'<rsc_colocation id="s" score="INFINITY">{members}</rsc_colocation>'
@@ -73,7 +73,7 @@ def test_a_set_chains_its_resources() -> None:
     assert [(each.dependent.id, each.primary.id) for each in cluster.colocations] == [("b", "a"), ("c", "b")]
 
 
-def test_sets_that_are_not_sequential_are_all_with_the_next() -> None:
+def test_non_sequential_set_colocates_each_member_with_next_set() -> None:
     first = '<resource_set id="s1" sequential="false"><resource_ref id="a"/><resource_ref id="b"/></resource_set>'
     second = '<resource_set id="s2"><resource_ref id="c"/><resource_ref id="d"/></resource_set>'
     constraint = f'<rsc_colocation id="s" score="5">{first}{second}</rsc_colocation>'
@@ -82,14 +82,14 @@ def test_sets_that_are_not_sequential_are_all_with_the_next() -> None:
     assert pairs == [("d", "c"), ("a", "d"), ("b", "d")]
 
 
-def test_a_dependent_of_a_clone_goes_where_an_instance_is() -> None:
+def test_clone_dependent_is_placed_with_instance() -> None:
     clone = collective("clone", "c", primitive("i"), clone_max=1)
     location = '<rsc_location id="l" rsc="c" node="n2" score="10"/>'
     cluster = placed(cib(clone + primitive("a"), together("a", "c") + location))
     assert nodes_of(cluster) == {"i:0": "n2", "a": "n2"}
 
 
-def test_capacity_counts_for_all_that_must_be_together() -> None:
+def test_utilization_is_summed_over_colocated_resources() -> None:
     use = '<utilization id="{0}-u"><nvpair id="{0}-m" name="memory" value="600"/></utilization>'
     resources = primitive("a", use.format("a")) + primitive("b", use.format("b"))
     document = cib(resources, together("a", "b"), options={"placement-strategy": "utilization"})

@@ -1,4 +1,4 @@
-"""hasim agrees with Pacemaker's scheduler regression suite, or rejects a case as unsupported.
+"""Tests that each case of Pacemaker's scheduler regression suite matches or is rejected as unsupported.
 
 The suite is in ``HASIM_CTS``, or else in the reference folder (``python -m scripts.fetch_suite``).
 """
@@ -15,7 +15,7 @@ KNOWN, PRESENT = list_known_cases(), set(list_cases())
 
 
 @pytest.mark.parametrize("name", sorted(PRESENT | (KNOWN - NEWER_CASES)))
-def test_regression_case(name: str, tmp_path: Path) -> None:
+def test_regression_case_matches_expected_output(name: str, tmp_path: Path) -> None:
     if name not in PRESENT:
         pytest.skip("the regression suite is missing or incomplete: run python -m scripts.fetch_suite")
     verdict = evaluate_case(name, tmp_path)

@@ -1,4 +1,4 @@
-"""Small clusters of our own, one rule each, with what the real ``crm_simulate -S`` (2.1.5) printed for them."""
+"""Tests on small CIBs, each covering one rule, with recorded output of the real ``crm_simulate -S`` (2.1.5)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ CORPUS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 
 
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
-def test_decides_what_was_recorded(case: Path) -> None:
+def test_decision_matches_recording(case: Path) -> None:
     recorded = parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")
     run = run_simulated(["crm_simulate", "-S", "-x", str(case)])
     assert run.exit == 0, run.stderr
@@ -25,16 +25,16 @@ def test_decides_what_was_recorded(case: Path) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
-def test_the_record_is_what_the_real_program_says(case: Path) -> None:
+def test_recording_matches_real_crm_simulate(case: Path) -> None:
     run = run_real(require_program("crm_simulate"), ["-S", "-x", str(case)])
     assert parse(run.stdout, "").differences(parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")) == {}
 
 
-def test_the_corpus_is_not_empty() -> None:
+def test_corpus_is_not_empty() -> None:
     assert len(CORPUS) > 40
 
 
-def test_a_settled_cluster_has_nothing_to_do() -> None:
+def test_settled_cluster_has_empty_transition() -> None:
     cib = Cib.parse((ROOT / "tests" / "corpus" / "settled.xml").read_text(encoding="utf-8"))
     decision = schedule(cib, NOW)
     assert decision.graph.synapses == ()

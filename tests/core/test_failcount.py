@@ -1,4 +1,4 @@
-"""Which node attributes count as failures of a resource."""
+"""Tests for computing fail counts from node attributes."""
 
 from __future__ import annotations
 
@@ -25,19 +25,19 @@ def counted(
     ("attribute", "count"),
     [
         ("fail-count-web.1#monitor_10000", 2),
-        ("fail-count-web-1#start_0", 2),  # a dot stands for anything
-        ("fail-count-web.1", 0),  # the operation is part of the name
+        ("fail-count-web-1#start_0", 2),  # A dot matches any character.
+        ("fail-count-web.1", 0),  # The name must include the operation.
         ("fail-count-web.1#start", 0),
-        ("fail-count-web.1:0#start_0", 0),  # only instances of anonymous clones may be numbered
+        ("fail-count-web.1:0#start_0", 0),  # Only anonymous clone instances may be numbered.
         ("fail-count-xweb.1#start_0", 0),
         ("last-failure-web.1#start_0", 0),
     ],
 )
-def test_names(attribute: str, count: int) -> None:
+def test_only_matching_attribute_names_are_counted(attribute: str, count: int) -> None:
     assert counted("web.1", {attribute: 2}, primitive("web.1")).count == count
 
 
-def test_counts_of_all_operations_add_up_and_the_last_failure_is_the_latest() -> None:
+def test_fail_count_sums_operations_and_uses_latest_failure_time() -> None:
     attributes = {
         "fail-count-a#monitor_10000": 2,
         "last-failure-a#monitor_10000": NOW - 5,
@@ -47,19 +47,19 @@ def test_counts_of_all_operations_add_up_and_the_last_failure_is_the_latest() ->
     assert counted("a", attributes, primitive("a")) == FailCount(3, NOW - 5)
 
 
-def test_instances_of_an_anonymous_clone_share_their_counts() -> None:
+def test_anonymous_clone_instances_share_fail_count() -> None:
     clone = collective("clone", "c", primitive("a"))
     attributes = {"fail-count-a#start_0": 1, "fail-count-a:1#start_0": 2}
     assert counted("a:0", attributes, clone).count == 3
     assert counted("a:0", attributes, clone, histories={"n1": history("a", operation("a"))}).count == 3
 
 
-def test_older_feature_sets_leave_the_operation_out() -> None:
+def test_old_feature_set_uses_attribute_name_without_operation() -> None:
     attributes = {"fail-count-a": 2, "fail-count-a#start_0": 1}
     assert counted("a", attributes, primitive("a"), policy=VersionPolicy(failures_name_operation=False)).count == 2
 
 
-def test_a_failure_that_blocks_is_never_forgotten() -> None:
+def test_blocking_failure_never_expires() -> None:
     blocking = '<operations><op id="m" name="monitor" interval="10s" on-fail="block"/></operations>'
     failed = operation("a", "monitor", 1, 2, interval=10_000, id="a_last_failure_0")
     found = counted(
@@ -71,8 +71,8 @@ def test_a_failure_that_blocks_is_never_forgotten() -> None:
     assert found.count == 1
 
 
-def test_a_failure_is_forgotten_though_another_one_blocks() -> None:
-    """With on-fail=block for stops, an expired failure of a monitor expires; asked of all, the failed stop keeps it."""
+def test_monitor_failure_expires_despite_blocking_stop_failure() -> None:
+    """on-fail=block on the stop operation prevents only the stop failure from expiring."""
     stop = '<operations><op id="s" name="stop" interval="0" on-fail="block"/></operations>'
     entries = (operation("a", "monitor", 7, 2, interval=10_000), operation("a", "stop", 1, 3))
     attributes = {"fail-count-a#monitor_10000": 1, "last-failure-a#monitor_10000": NOW - 500}

@@ -1,4 +1,4 @@
-"""Groups: members stay together, and their wishes add up at the first."""
+"""Tests for group placement and the propagation of members' scores."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from tests.support.scheduler_inputs import cib, collective, last_scores, nodes_o
 ABC = tuple(primitive(name) for name in "abc")
 
 
-def test_wishes_of_later_members_count_at_the_first() -> None:
+def test_member_location_scores_apply_to_first_member() -> None:
     group = collective("group", "g", *ABC, resource_stickiness=100)
     constraints = (
         '<rsc_location id="l" rsc="g" node="n2" score="50"/><rsc_location id="m" rsc="c" node="n1" score="20"/>'
@@ -20,14 +20,14 @@ def test_wishes_of_later_members_count_at_the_first() -> None:
     assert last_scores(cluster, "c") == {"n1": 20, "n2": -INFINITY}
 
 
-def test_a_member_that_can_run_nowhere_stops_only_those_after_it() -> None:
+def test_banned_member_stops_only_later_members() -> None:
     constraints = "".join(
         f'<rsc_location id="l{node}" rsc="b" node="{node}" score="-INFINITY"/>' for node in ("n1", "n2")
     )
     assert nodes_of(placed(cib(collective("group", "g", *ABC), constraints))) == {"a": "n1", "b": "", "c": ""}
 
 
-def test_a_failing_member_takes_the_group_along() -> None:
+def test_member_at_migration_threshold_moves_group() -> None:
     group = collective("group", "g", *ABC, migration_threshold=3)
     document = cib(
         group,
@@ -37,23 +37,23 @@ def test_a_failing_member_takes_the_group_along() -> None:
     assert set(nodes_of(placed(document)).values()) == {"n2"}
 
 
-def test_the_cause_of_a_wish_names_the_member() -> None:
+def test_inherited_score_cause_names_member() -> None:
     group = collective("group", "g", *ABC)
     cluster = placed(cib(group, '<rsc_location id="m" rsc="b" node="n1" score="20"/>'))
     record = next(each for each in cluster.records if each.function == "pcmk__primitive_assign" and each.node == "n1")
     assert [(cause.score, cause.resource) for cause in record.causes] == [(20, "b")]
 
 
-def test_a_group_without_collocation_may_be_spread() -> None:
+def test_non_collocated_group_spans_nodes() -> None:
     cluster = placed(cib(collective("group", "g", *ABC, collocated="false")))
     assert nodes_of(cluster) == {"a": "n1", "b": "n2", "c": "n1"}
 
 
-def test_an_empty_group_is_no_obstacle() -> None:
+def test_empty_group_does_not_affect_placement() -> None:
     assert nodes_of(placed(cib(collective("group", "g") + primitive("a")))) == {"a": "n1"}
 
 
-def test_a_wish_tells_what_the_member_has_against_a_node() -> None:
+def test_inherited_score_cause_includes_member_threshold() -> None:
     group = collective("group", "g", *ABC, migration_threshold=1)
     cluster = placed(cib(group, attributes={"n1": {"fail-count-b#start_0": 1}}))
     record = next(each for each in cluster.records if each.function == "pcmk__primitive_assign" and each.node == "n1")

@@ -1,4 +1,4 @@
-"""What no cluster could have is an error of the input."""
+"""Tests for rejecting unrealistic scheduler input."""
 
 from __future__ import annotations
 
@@ -18,6 +18,6 @@ BUNDLE = '<bundle id="b"><podman image="i" replicas="2000000000"/></bundle>'
         (BUNDLE, "bundle b: replicas is 2000000000"),
     ],
 )
-def test_an_absurd_number_of_instances_is_an_error_of_the_input(resource: str, message: str) -> None:
+def test_excessive_instance_count_raises(resource: str, message: str) -> None:
     with pytest.raises(CibError, match=message):
         unpack_cluster(cib(resource), NOW)

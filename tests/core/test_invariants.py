@@ -1,4 +1,4 @@
-"""What is true of every decision, with nobody to ask."""
+"""Property-based tests for scheduler invariants."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_se
 from tests.support.scheduler_oracle import run_simulated
 
 CALM = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
-"""Nothing has failed, and nobody interferes."""
+"""Features of a cluster without failures or manual intervention."""
 
 
 def report(decision: Decision) -> str:
-    """All that a decision says, as text."""
+    """Return the scores, graph, and summary of a decision as text."""
     scores = "\n".join(record.text() for record in decision.scores)
     return f"{scores}\n{render_transition_xml(decision.graph)}\n{decision.summary}"
 
 
 def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
-    """Where each instance is to be, and in which role."""
+    """Return the assigned node and next role of each instance."""
     return {
         leaf.id: (leaf.assigned.name if leaf.assigned else "", leaf.next_role) for leaf in decision.cluster.leaves()
     }
@@ -47,7 +47,7 @@ def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
 
 
 @pytest.mark.slow
-def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
+def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
     @make_settings(12)
     @given(clusters())
     def write(cib: Cib) -> None:
@@ -77,8 +77,8 @@ def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
 @pytest.mark.slow
 @make_settings(120)
 @given(clusters())
-def test_other_node_names_give_the_same_decision_under_other_names(cib: Cib) -> None:
-    """Where names are in the same order; that order is what breaks ties."""
+def test_renaming_nodes_preserves_placement(cib: Cib) -> None:
+    """The new names sort in the same order, because that order breaks ties."""
     names = {node.get("uname", "") or "": f"host-{node.id}" for node in cib.nodes.children}
     renamed = Cib(_renamed(cib.root, names))
     expected = {id: (names.get(node, ""), role) for id, (node, role) in placement(schedule(cib, NOW)).items()}
@@ -97,8 +97,8 @@ def _renamed(element: Element, names: dict[str, str]) -> Element:
 @pytest.mark.slow
 @make_settings(120)
 @given(clusters(ClusterFeatures(options=False, meta=False)))
-def test_an_unrelated_resource_changes_no_score(cib: Cib) -> None:
-    """A last resource of its own takes nothing from the others: without priorities they are placed before it."""
+def test_unrelated_resource_changes_no_scores(cib: Cib) -> None:
+    """Without priorities, a resource that is appended last is placed after all others."""
     last = Element("primitive", {"id": "zzz", "class": "ocf", "provider": "pacemaker", "type": "Dummy"})
     more = cib.with_section(cib.resources.with_child(last))
     before, after = schedule(cib, NOW), schedule(more, NOW)
@@ -112,7 +112,7 @@ def test_an_unrelated_resource_changes_no_score(cib: Cib) -> None:
 
 @make_settings(120)
 @given(clusters(CALM))
-def test_nothing_starts_before_what_it_waits_for(cib: Cib) -> None:
+def test_mandatory_order_constraints_are_respected(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     graph = {action.id: synapse for synapse in decision.graph.synapses for action in synapse.actions}
     for constraint in cib.constraints.all("rsc_order"):
@@ -126,7 +126,7 @@ def test_nothing_starts_before_what_it_waits_for(cib: Cib) -> None:
 
 
 def _starts(decision: Decision, resource: str) -> list[GraphAction]:
-    """The starts in the graph of all that `resource` consists of."""
+    """Return the start actions of all primitives in `resource`."""
     parts = {leaf.id for leaf in decision.cluster.leaves() if resource in _lineage(leaf)}
     keys = {f"{part}_start_0" for part in parts}
     return [
@@ -149,7 +149,7 @@ def _interleaved(cib: Cib) -> bool:
 
 
 def _before(action: int, graph: dict[int, object]) -> set[int]:
-    """All actions that come before one."""
+    """Return the IDs of all transitive predecessors of an action."""
     found: set[int] = set()
     waiting = [action]
     while waiting:
@@ -162,7 +162,7 @@ def _before(action: int, graph: dict[int, object]) -> set[int]:
 
 @make_settings(120)
 @given(clusters(ClusterFeatures(meta=False, options=False)))
-def test_nothing_is_placed_where_it_is_banned(cib: Cib) -> None:
+def test_resources_are_not_placed_on_banned_nodes(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     for leaf in decision.cluster.leaves():
         if leaf.assigned is not None and leaf.managed and not leaf.blocked:
@@ -174,7 +174,7 @@ def test_nothing_is_placed_where_it_is_banned(cib: Cib) -> None:
 
 @make_settings(120)
 @given(clusters(ClusterFeatures(meta=False)))
-def test_clones_keep_their_limits(cib: Cib) -> None:
+def test_clones_respect_instance_limits(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     for clone in decision.cluster.resources:
         if isinstance(clone, Clone):
@@ -190,7 +190,7 @@ def test_clones_keep_their_limits(cib: Cib) -> None:
 @pytest.mark.slow
 @make_settings(120)
 @given(st.data())
-def test_a_played_transition_leaves_nothing_to_do(data: st.DataObject) -> None:
+def test_executed_transition_leaves_no_actions(data: st.DataObject) -> None:
     """After a transition without failures the next one is empty."""
     cib = data.draw(
         clusters(ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False))
@@ -202,7 +202,7 @@ def test_a_played_transition_leaves_nothing_to_do(data: st.DataObject) -> None:
 
 
 def _played(cib: Cib | None) -> Cib | None:
-    """The CIB after its transition; None where that blocks itself."""
+    """Return the CIB after executing its transition, or None if the transition cannot complete."""
     if cib is None:
         return None
     folder = Path(tempfile.gettempdir())

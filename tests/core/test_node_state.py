@@ -1,4 +1,4 @@
-"""Whether a node is a member, pending or to be fenced, from what is recorded of it."""
+"""Tests for deriving the online, pending, and unclean states from node_state entries."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def seen(
     ("change", "expected", "reason"),
     [
         ({}, "online", ""),
-        ({"in_ccm": "1699999000", "crmd": "1699999001"}, "online", ""),  # since when, rather than whether
+        ({"in_ccm": "1699999000", "crmd": "1699999001"}, "online", ""),  # Timestamps instead of booleans.
         ({"in_ccm": None}, "unclean", "peer has not been seen by the cluster"),
         ({"join": "banned"}, "online unclean", "peer failed Pacemaker membership criteria"),
         ({"in_ccm": "false"}, "unclean", "peer is no longer part of the cluster"),
@@ -43,7 +43,7 @@ def seen(
         ({"expected": "down", "in_ccm": "false", "crmd": "offline"}, "", ""),
     ],
 )
-def test_with_fencing(change: dict[str, str | None], expected: str, reason: str) -> None:
+def test_node_state_is_derived_with_fencing_enabled(change: dict[str, str | None], expected: str, reason: str) -> None:
     state = {name: value for name, value in {**MEMBER, **change}.items() if value is not None}
     cluster = seen(state)
     (node,) = cluster.nodes
@@ -57,29 +57,29 @@ def test_with_fencing(change: dict[str, str | None], expected: str, reason: str)
         ({}, True, False),
         ({"join": "pending"}, False, False),
         ({"in_ccm": "false"}, False, False),
-        ({"crmd": "offline"}, False, True),  # unexpectedly
+        ({"crmd": "offline"}, False, True),  # Unexpectedly offline.
         ({"crmd": "offline", "expected": "down"}, False, False),
     ],
 )
-def test_without_fencing(change: dict[str, str], online: bool, unclean: bool) -> None:
+def test_node_state_is_derived_with_fencing_disabled(change: dict[str, str], online: bool, unclean: bool) -> None:
     (node,) = seen({**MEMBER, **change}, fencing=False).nodes
     assert (node.online, node.unclean) == (online, unclean)
 
 
 @pytest.mark.parametrize(("crmd", "online"), [("online", True), ("offline", False)])
-def test_a_node_that_shuts_down_is_online_as_long_as_its_controller_is(crmd: str, online: bool) -> None:
+def test_shutting_down_node_is_online_while_controller_runs(crmd: str, online: bool) -> None:
     shutdown = '<nvpair id="s-s" name="shutdown" value="1699999999"/>'
     (node,) = seen({**MEMBER, "crmd": crmd}, shutdown).nodes
     assert (node.online, node.shutting_down, node.unclean, node.available) == (online, True, False, False)
 
 
-def test_termination_may_be_asked_for() -> None:
+def test_terminate_attribute_requests_fencing() -> None:
     terminate = '<nvpair id="s-t" name="terminate" value="true"/>'
     assert [str(each.reason) for each in seen(MEMBER, terminate).early] == ["fencing was requested"]
 
 
 @pytest.mark.parametrize(("fencing", "unclean"), [(True, True), (False, False)])
-def test_a_node_that_was_never_seen_is_unclean_if_it_can_be_fenced(fencing: bool, unclean: bool) -> None:
+def test_unseen_node_is_unclean_if_fencing_is_enabled(fencing: bool, unclean: bool) -> None:
     (node,) = seen(None, fencing=fencing).nodes
     assert (node.online, node.seen, node.unclean) == (False, False, unclean)
 
@@ -88,21 +88,21 @@ TOO_LONG = "peer pending timed out on joining the process group"
 
 
 @pytest.mark.parametrize(("since", "reasons"), [(NOW - 60, [TOO_LONG]), (NOW - 59, [])])
-def test_a_node_may_be_pending_only_so_long(since: int, reasons: list[str]) -> None:
+def test_pending_node_is_fenced_after_timeout(since: int, reasons: list[str]) -> None:
     timeout = '<nvpair id="p" name="node-pending-timeout" value="1min"/>'
     cluster = seen({"in_ccm": str(since), "crmd": "0", "expected": "down"}, options=timeout)
     assert [str(each.reason) for each in cluster.early] == reasons
     assert cluster.recheck_by == (None if reasons else NOW + 1)
 
 
-def test_without_quorum_everybody_may_have_to_be_fenced() -> None:
+def test_no_quorum_policy_fence_requests_fencing() -> None:
     policy = '<nvpair id="q" name="no-quorum-policy" value="fence"/>'
     found = [str(each.reason) for each in seen(MEMBER, options=policy, quorum="0").early]
     assert found == ["cluster does not have quorum"]
 
 
-def test_a_member_without_a_time_has_only_just_come() -> None:
-    """A boolean says nothing of since when, so node-pending-timeout is not over."""
+def test_pending_timeout_requires_membership_timestamp() -> None:
+    """A boolean in_ccm has no start time, so node-pending-timeout cannot expire."""
     timeout = '<nvpair id="p" name="node-pending-timeout" value="60s"/>'
     waiting = {**MEMBER, "crmd": "offline", "expected": "down"}
     (node,) = seen(waiting, options=timeout).nodes
@@ -111,7 +111,7 @@ def test_a_member_without_a_time_has_only_just_come() -> None:
     assert (node.pending, node.unclean) == (False, True)
 
 
-def test_2_1_5_knows_of_no_default_for_the_join_state() -> None:
+def test_missing_join_state_is_unclean_in_2_1_5() -> None:
     state = " ".join(f'{name}="{value}"' for name, value in MEMBER.items() if name != "join")
     document = (
         '<cib have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources/>'

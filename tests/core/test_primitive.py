@@ -1,4 +1,4 @@
-"""Where a primitive goes: locations, stickiness, ties, thresholds, options."""
+"""Tests for primitive placement: locations, stickiness, ties, thresholds, and options."""
 
 from __future__ import annotations
 
@@ -14,29 +14,29 @@ def at(node: str, score: object, rsc: str = "a", id: str = "l") -> str:
     return f'<rsc_location id="{id}" rsc="{rsc}" node="{node}" score="{score}"/>'
 
 
-def test_without_any_preference_resources_are_spread() -> None:
+def test_resources_are_spread_without_preferences() -> None:
     cluster = placed(cib(primitive("a") + primitive("b") + primitive("c")))
     assert nodes_of(cluster) == {"a": "n1", "b": "n2", "c": "n1"}
 
 
-def test_of_names_the_natural_order_is_listed_but_bytes_break_ties() -> None:
+def test_nodes_list_in_natural_order_but_ties_use_byte_order() -> None:
     cluster = placed(cib(primitive("a"), nodes=("n10", "n9")))
     assert [record.node for record in cluster.records] == ["n9", "n10"]
     assert nodes_of(cluster) == {"a": "n10"}
 
 
-def test_an_equal_score_above_zero_keeps_a_resource_where_it_is() -> None:
+def test_positive_score_tie_keeps_current_node() -> None:
     locations = at("n1", 5) + at("n2", 5, id="m")
     cluster = placed(cib(primitive("x") + primitive("a"), locations, running={"a": "n1"}))
     assert nodes_of(cluster)["a"] == "n1"
 
 
-def test_without_stickiness_the_less_loaded_node_wins_against_the_current_one() -> None:
+def test_less_loaded_node_wins_without_stickiness() -> None:
     cluster = placed(cib(primitive("x") + primitive("a"), running={"x": "n1", "a": "n1"}))
     assert nodes_of(cluster) == {"x": "n1", "a": "n2"}
 
 
-def test_stickiness_holds_against_a_smaller_preference() -> None:
+def test_stickiness_outweighs_lower_location_score() -> None:
     cluster = placed(cib(primitive("a", resource_stickiness=100), at("n2", 99), running={"a": "n1"}))
     assert last_scores(cluster, "a") == {"n1": 100, "n2": 99}
     assert nodes_of(cluster) == {"a": "n1"}
@@ -48,7 +48,7 @@ def test_negative_stickiness_has_no_effect() -> None:
 
 
 @pytest.mark.parametrize(("count", "node"), [(0, "n1"), (2, "n1"), (3, "n2"), ("INFINITY", "n2")])
-def test_as_many_failures_as_the_threshold_ban(count: object, node: str) -> None:
+def test_reaching_migration_threshold_bans_node(count: object, node: str) -> None:
     document = cib(
         primitive("a", migration_threshold=3, resource_stickiness=10),
         running={"a": "n1"},
@@ -57,7 +57,7 @@ def test_as_many_failures_as_the_threshold_ban(count: object, node: str) -> None
     assert nodes_of(placed(document)) == {"a": node}
 
 
-def test_the_cause_of_a_threshold_ban_tells_the_numbers() -> None:
+def test_threshold_cause_includes_count_and_threshold() -> None:
     counts = {"fail-count-a#monitor_10000": 2, "fail-count-a#start_0": 1}
     cluster = placed(cib(primitive("a", migration_threshold=3), attributes={"n1": counts}))
     (cause,) = next(record.causes for record in cluster.records if record.node == "n1")
@@ -66,7 +66,7 @@ def test_the_cause_of_a_threshold_ban_tells_the_numbers() -> None:
 
 
 @pytest.mark.parametrize(("age", "count"), [(60, 3), (61, 0)])
-def test_failures_are_forgotten_after_failure_timeout(age: int, count: int) -> None:
+def test_failures_expire_after_failure_timeout(age: int, count: int) -> None:
     document = cib(
         primitive("a", migration_threshold=3, failure_timeout="60s"),
         attributes={"n1": {"fail-count-a#start_0": 3, "last-failure-a#start_0": NOW - age}},
@@ -74,7 +74,7 @@ def test_failures_are_forgotten_after_failure_timeout(age: int, count: int) -> N
     assert last_scores(placed(document), "a")["n1"] == (-INFINITY if count else 0)
 
 
-def test_the_causes_of_a_score_name_what_made_it() -> None:
+def test_score_causes_list_location_and_stickiness() -> None:
     document = cib(primitive("a", resource_stickiness=7), at("n1", 5), running={"a": "n1"})
     record = next(record for record in placed(document).records if record.node == "n1")
     assert [(cause.kind, cause.score, cause.id) for cause in record.causes] == [
@@ -83,52 +83,52 @@ def test_the_causes_of_a_score_name_what_made_it() -> None:
     ]
 
 
-def test_a_stopped_resource_is_banned_everywhere() -> None:
+def test_stopped_resource_is_banned_from_all_nodes() -> None:
     cluster = placed(cib(primitive("a", target_role="Stopped"), running={"a": "n1"}))
     assert last_scores(cluster, "a") == {"n1": -INFINITY, "n2": -INFINITY}
     assert nodes_of(cluster) == {"a": ""}
 
 
-def test_an_unmanaged_resource_stays_whatever_the_scores_say() -> None:
+def test_unmanaged_resource_ignores_ban() -> None:
     document = cib(primitive("a", is_managed="false"), at("n1", "-INFINITY"), running={"a": "n1"})
     assert nodes_of(placed(document)) == {"a": "n1"}
 
 
-def test_in_an_opt_in_cluster_only_named_nodes_count() -> None:
+def test_opt_in_cluster_uses_only_listed_nodes() -> None:
     cluster = placed(cib(primitive("a") + primitive("b"), at("n2", 0), options={"symmetric-cluster": "false"}))
     assert [record.node for record in cluster.records] == ["n2"]
     assert nodes_of(cluster) == {"a": "n2", "b": ""}
 
 
-def test_a_node_that_is_down_gets_nothing() -> None:
+def test_offline_node_gets_no_resources() -> None:
     cluster = placed(cib(primitive("a"), at("n1", 100), offline=["n1"]))
     assert nodes_of(cluster) == {"a": "n2"}
 
 
-def test_standby_moves_everything_away() -> None:
+def test_standby_overrides_infinite_stickiness() -> None:
     resource = primitive("a", resource_stickiness="INFINITY")
     document = cib(resource, running={"a": "n1"}, attributes={"n1": {"standby": "on"}})
     assert nodes_of(placed(document)) == {"a": "n2"}
 
 
-def test_without_a_fence_device_nothing_is_managed() -> None:
+def test_resources_are_unmanaged_without_fence_device() -> None:
     cluster = placed(cib(primitive("a"), options={"stonith-enabled": "true"}))
     assert nodes_of(cluster) == {"a": ""}
     assert not cluster.resources[0].managed
 
 
-def test_priority_decides_who_is_placed_first() -> None:
+def test_higher_priority_resource_is_placed_first() -> None:
     cluster = placed(cib(primitive("a") + primitive("b", priority=5)))
     assert [resource.id for resource in cluster.resources] == ["b", "a"]
 
 
-def test_a_resource_of_the_history_alone_is_banned_and_not_shown() -> None:
+def test_orphaned_resource_is_unassigned_and_not_scored() -> None:
     cluster = placed(cib(histories={"n1": history("old", operation("old"))}))
     (old,) = cluster.resources
     assert (old.removed, old.assigned, cluster.records) == (True, None, [])
 
 
-def test_health_of_a_node_drives_resources_away() -> None:
+def test_red_node_health_bans_resources() -> None:
     document = cib(
         primitive("a"), options={"node-health-strategy": "migrate-on-red"}, attributes={"n1": {"#health-disk": "red"}}
     )
@@ -137,13 +137,13 @@ def test_health_of_a_node_drives_resources_away() -> None:
     assert cluster.nodes[0].health == -INFINITY
 
 
-def test_exclusive_discovery_leaves_no_other_nodes() -> None:
+def test_exclusive_discovery_bans_other_nodes() -> None:
     location = '<rsc_location id="l" rsc="a" node="n2" score="0" resource-discovery="exclusive"/>'
     assert last_scores(placed(cib(primitive("a"), location)), "a") == {"n1": -INFINITY, "n2": 0}
 
 
 @pytest.mark.parametrize(("capacity", "count"), [(1, 0), (2, 1), (3, 1), (4, 2)])
-def test_resources_may_use_the_entire_capacity_of_a_node(capacity: int, count: int) -> None:
+def test_resources_can_use_entire_node_capacity(capacity: int, count: int) -> None:
     cpu = '<utilization id="{0}-u"><nvpair id="{0}-cpu" name="cpu" value="{1}"/></utilization>'
     resources = "".join(primitive(name, cpu.format(name, 2)) for name in "ab")
     document = cib(resources, nodes=("n1",), options={"placement-strategy": "utilization"})

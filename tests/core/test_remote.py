@@ -1,4 +1,4 @@
-"""Remote and guest nodes: up with their connections, and what that means for what runs on them."""
+"""Tests for scheduling remote nodes, guest nodes, and their resources."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def placed(decision, resource: str) -> str | None:
     return node.name if node is not None else None
 
 
-def test_a_connection_makes_a_node_that_can_be_used_at_once() -> None:
+def test_remote_node_is_usable_once_connection_starts() -> None:
     decision = schedule(cib(CONNECTION + primitive("app"), AWAY.format("far")), NOW)
     assert decision.cluster.node("far").kind is NodeKind.REMOTE
     assert placed(decision, "far") in ("n1", "n2")
@@ -28,27 +28,27 @@ def test_a_connection_makes_a_node_that_can_be_used_at_once() -> None:
     assert "far_start_0" in {graph.actions[number].operation_key for number in inputs}
 
 
-def test_nothing_is_placed_on_a_remote_node_whose_connection_is_to_stop() -> None:
+def test_remote_node_with_stopped_connection_gets_no_resources() -> None:
     connection = primitive("far", agent="ocf:pacemaker:remote", target_role="Stopped")
     decision = schedule(cib(connection + primitive("app"), AWAY.format("far")), NOW)
     assert placed(decision, "app") in ("n1", "n2")
 
 
-def test_a_guest_node_follows_the_machine_that_launches_it() -> None:
+def test_guest_connection_is_colocated_with_virtual_machine() -> None:
     decision = schedule(cib(MACHINE + primitive("app"), AWAY.format("guest")), NOW)
     assert decision.cluster.node("guest").kind is NodeKind.GUEST
     assert placed(decision, "guest") == placed(decision, "vm")
     assert placed(decision, "app") == "guest"
 
 
-def test_connections_and_fence_devices_stay_off_remote_nodes() -> None:
+def test_connections_and_fence_devices_avoid_remote_nodes() -> None:
     devices = primitive("fence", agent="stonith:fence_dummy") + primitive("other", agent="ocf:pacemaker:remote")
     far = '<rsc_location id="l{0}" rsc="{0}" node="far" score="INFINITY"/>'
     decision = schedule(cib(CONNECTION + devices, far.format("fence") + far.format("other")), NOW)
     assert {placed(decision, "fence"), placed(decision, "other")} <= {"n1", "n2"}
 
 
-def test_a_lost_connection_has_its_node_fenced() -> None:
+def test_lost_connection_fences_remote_node() -> None:
     lost = history(
         "far",
         operation("far", call=1),

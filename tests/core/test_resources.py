@@ -1,4 +1,4 @@
-"""Options of resources: where they come from, and which one counts."""
+"""Tests for the sources and precedence of resource options."""
 
 from __future__ import annotations
 
@@ -38,11 +38,11 @@ DEFAULTS = f"<rsc_defaults>{nvset('meta_attributes', 'rd', {'priority': 1, 'reso
         (collective("group", "g", primitive("a", priority=3), priority=2), 3),
     ],
 )
-def test_own_meta_attributes_then_the_parents_then_the_defaults(resources: str, expected: int) -> None:
+def test_meta_attribute_precedence_is_resource_parent_defaults(resources: str, expected: int) -> None:
     assert made(resources, extra=DEFAULTS).priority == expected
 
 
-def test_a_clone_gives_its_instances_a_little_stickiness() -> None:
+def test_resource_defaults_override_default_clone_stickiness() -> None:
     clone = collective("clone", "c", primitive("a"))
     assert made(clone, "a:0").stickiness == 1
     assert made(clone, "a:0", extra=DEFAULTS).stickiness == 5
@@ -51,7 +51,7 @@ def test_a_clone_gives_its_instances_a_little_stickiness() -> None:
 @pytest.mark.parametrize(
     ("text", "expected"), [("3", 3), ("0", 0), ("-1", INFINITY), ("INFINITY", INFINITY), ("x", INFINITY)]
 )
-def test_migration_threshold(text: str, expected: int) -> None:
+def test_migration_threshold_is_parsed(text: str, expected: int) -> None:
     assert made(primitive("a", migration_threshold=text)).migration_threshold == expected
 
 
@@ -64,7 +64,7 @@ def test_migration_threshold(text: str, expected: int) -> None:
         ({"maintenance": "true"}, False, True),
     ],
 )
-def test_management(meta: dict[str, str], managed: bool, maintenance: bool) -> None:
+def test_is_managed_and_maintenance_set_managed_state(meta: dict[str, str], managed: bool, maintenance: bool) -> None:
     resource = made(primitive("a", **meta))
     assert (resource.managed, resource.maintenance) == (managed, maintenance)
 
@@ -79,7 +79,7 @@ def test_management(meta: dict[str, str], managed: bool, maintenance: bool) -> N
         ("Master", "true", Role.UNKNOWN),
     ],
 )
-def test_target_role(role: str, promotable: str, expected: Role) -> None:
+def test_target_role_is_normalized(role: str, promotable: str, expected: Role) -> None:
     clone = collective("clone", "c", primitive("a"), target_role=role, promotable=promotable)
     assert made(clone, "a:0").target_role is expected
 
@@ -96,7 +96,9 @@ def test_target_role(role: str, promotable: str, expected: Role) -> None:
         (primitive("a") + primitive("b", provides="unfencing"), {"stonith_enabled": "true"}, Requires.UNFENCING),
     ],
 )
-def test_what_a_start_requires(resource: str, options: dict[str, str], expected: Requires) -> None:
+def test_requires_depends_on_agent_and_cluster_options(
+    resource: str, options: dict[str, str], expected: Requires
+) -> None:
     assert made(resource, **options).requires is expected
 
 
@@ -108,7 +110,7 @@ TEMPLATE = (
 )
 
 
-def test_a_template_is_written_out() -> None:
+def test_template_is_merged_into_primitive() -> None:
     own = (
         '<primitive id="a" template="t"><instance_attributes id="a-p"><nvpair id="a-p-x" name="x" value="2"/>'
         '</instance_attributes><operations><op id="a-m" name="monitor" interval="30s"/></operations></primitive>'
@@ -120,12 +122,12 @@ def test_a_template_is_written_out() -> None:
     assert resource.cluster.templates == {"t": ["a"]}
 
 
-def test_a_resource_without_its_template_is_ignored() -> None:
+def test_resource_with_missing_template_is_ignored() -> None:
     cluster = unpack_cluster(cib('<primitive id="a" template="nowhere"/>' + primitive("b")), NOW)
     assert list(cluster.by_id) == ["b"]
 
 
-def test_parameters_may_depend_on_the_node() -> None:
+def test_parameter_rules_are_evaluated_per_node() -> None:
     rule = '<rule id="r"><expression id="e" attribute="#uname" operation="eq" value="n2"/></rule>'
     sets = '<instance_attributes id="p"><nvpair id="p-x" name="x" value="1"/></instance_attributes>'
     sets += f'<instance_attributes id="q">{rule}<nvpair id="q-x" name="x" value="2"/></instance_attributes>'
@@ -133,7 +135,7 @@ def test_parameters_may_depend_on_the_node() -> None:
     assert [parameters(resource, node)["x"] for node in resource.cluster.nodes] == ["1", "2"]
 
 
-def test_options_of_an_operation_come_before_its_sets_and_the_defaults() -> None:
+def test_operation_attributes_override_meta_sets_and_defaults() -> None:
     general = nvset("meta_attributes", "od", {"timeout": "9s", "record-pending": "true"})
     defaults = f"<op_defaults>{general}</op_defaults>"
     inner = nvset("meta_attributes", "om", {"timeout": "8s", "enabled": "true"})
@@ -150,17 +152,17 @@ def test_options_of_an_operation_come_before_its_sets_and_the_defaults() -> None
         ("monitor", None, "true", OnFail.RESTART),
         ("stop", None, "true", OnFail.FENCE),
         ("stop", None, "false", OnFail.BLOCK),
-        ("stop", "standby", "false", OnFail.BLOCK),  # makes no sense for a stop
+        ("stop", "standby", "false", OnFail.BLOCK),  # Invalid for a stop.
         ("stop", "ignore", "true", OnFail.IGNORE),
         ("start", "fence", "false", OnFail.STOP),
         ("start", "migrate", "true", OnFail.BAN),
-        ("start", "demote", "true", OnFail.RESTART),  # only for promoted roles
+        ("start", "demote", "true", OnFail.RESTART),  # Valid only for the promoted role.
         ("promote", "demote", "true", OnFail.DEMOTE),
         ("start", "restart-container", "true", OnFail.RESTART),
         ("start", "whatever", "true", OnFail.RESTART),
     ],
 )
-def test_what_a_failure_asks_for(task: str, value: str | None, fencing: str, expected: OnFail) -> None:
+def test_on_fail_depends_on_action_and_fencing(task: str, value: str | None, fencing: str, expected: OnFail) -> None:
     option = "" if value is None else f'on-fail="{value}"'
     operations = f'<operations><op id="o" name="{task}" interval="0" {option}/></operations>'
     resource = primitive_made(primitive("a", operations), stonith_enabled=fencing)

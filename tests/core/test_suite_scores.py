@@ -1,4 +1,4 @@
-"""Pacemaker's own regression suite: every score line of every case that is modelled."""
+"""Tests that scores match every supported case of Pacemaker's regression suite."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 
 
 def decided(case: Path) -> WorkingSet:
-    """The working set of a case, after everything was placed."""
+    """Return the working set of a case after all resources are assigned."""
     cib = Cib.parse(case.read_bytes())
     arguments = json.loads(require_shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
     moment = parse_date(arguments[1]) if arguments else None
@@ -32,13 +32,13 @@ def decided(case: Path) -> WorkingSet:
 
 
 @pytest.mark.conformance
-def test_the_suite_is_there() -> None:
+def test_regression_suite_is_available() -> None:
     assert require_shared("pacemaker-cts", "xml").is_dir()
 
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
-def test_score_lines_and_their_causes(case: Path) -> None:
+def test_scores_match_suite_and_equal_sum_of_causes(case: Path) -> None:
     cluster = decided(case)
     recorded = require_shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
     expected = sorted(" ".join(line.split()) for line in recorded if line.strip())

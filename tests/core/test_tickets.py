@@ -1,4 +1,4 @@
-"""Tickets: what happens to resources whose ticket is not there."""
+"""Tests for ticket constraints and loss policies."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def with_ticket(state: Element | None, policy: str, *, active: bool) -> Cib:
     ("state", "policy", "active", "node"),
     [
         (GRANTED, "stop", True, "n1"),
-        (None, "stop", True, ""),  # never heard of: not granted
+        (None, "stop", True, ""),  # An unknown ticket is not granted.
         (LOST, "stop", True, ""),
         (LOST, "demote", True, ""),
         (LOST, "freeze", True, "n1"),
@@ -32,22 +32,23 @@ def with_ticket(state: Element | None, policy: str, *, active: bool) -> Cib:
         (STANDBY, "stop", True, ""),
     ],
 )
-def test_loss_policies(state: Element | None, policy: str, active: bool, node: str) -> None:
+def test_placement_follows_ticket_state_and_loss_policy(
+    state: Element | None, policy: str, active: bool, node: str
+) -> None:
     assert nodes_of(placed(with_ticket(state, policy, active=active))) == {"a": node}
 
 
-def test_a_frozen_resource_is_left_alone() -> None:
+def test_freeze_policy_unmanages_resource() -> None:
     (resource,) = placed(with_ticket(LOST, "freeze", active=True)).resources
     assert (resource.managed, resource.blocked) == (False, True)
 
 
-def test_without_fencing_a_lost_ticket_cannot_fence() -> None:
+def test_fence_policy_stops_resource_without_fencing() -> None:
     cluster = placed(with_ticket(LOST, "fence", active=True))
     assert not any(node.unclean for node in cluster.nodes)
     assert nodes_of(cluster) == {"a": ""}
 
 
-def test_a_ticket_is_known_by_name_alone() -> None:
-    """Also where no resource can be found that depends on it."""
+def test_constraint_with_unknown_resource_registers_ticket() -> None:
     cluster = placed(cib(primitive("a"), '<rsc_ticket id="x" rsc="gone" ticket="t"/>'))
     assert list(cluster.tickets) == ["t"]

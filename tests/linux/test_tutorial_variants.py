@@ -1,4 +1,4 @@
-"""Steps in which tutorials differ from each other: firewalls, host names, package sources and release spellings."""
+"""Tests for steps that vary between tutorials: firewalls, host names, package sources, and legacy syntax."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def test_firewalld_filters_once_it_is_configured(line: str, is_open: bool) -> No
         a{"" if is_open else "?"}$ nc -z b 2224""")
 
 
-def test_unconfigured_firewalld_stays_open_after_a_reboot() -> None:
+def test_unconfigured_firewalld_stays_open_after_reboot() -> None:
     play(f"""{PCSD}
         b$ systemctl enable pcsd; reboot
         wait
@@ -41,7 +41,7 @@ def test_unconfigured_firewalld_stays_open_after_a_reboot() -> None:
         = Connection refused""")
 
 
-def test_setup_names_what_the_session_lacks() -> None:
+def test_cluster_setup_warns_about_unknown_name_and_address() -> None:
     play(f"""{PCSD}
         all$ echo 192.168.0.202 b-ring >> /etc/hosts
         a$ pcs host auth a b-ring; pcs cluster setup c a addr=172.16.0.1 b-ring
@@ -52,7 +52,7 @@ def test_setup_names_what_the_session_lacks() -> None:
         ! hasim: no node""")
 
 
-def test_drbd_knows_a_node_by_its_static_host_name() -> None:
+def test_drbd_identifies_node_by_static_hostname() -> None:
     hosts = "on a { address 192.168.0.201:7790; } on b { address 192.168.0.202:7790; }"
     steps = f"""a-cr$ yum install -y drbd-utils; echo 192.168.0.201 a >> /etc/hosts
         a-cr$ echo 'resource r0 {{ device /dev/drbd0; disk /dev/sdd; {hosts} }}' > /etc/drbd.d/r0.res
@@ -63,7 +63,7 @@ def test_drbd_knows_a_node_by_its_static_host_name() -> None:
     play(steps, nodes="a-cr,b-cr")
 
 
-def test_postgresql_from_the_project_repository() -> None:
+def test_postgresql_installs_from_upstream_repository() -> None:
     play("""a$ dnf install -y postgresql15-server && /usr/pgsql-15/bin/postgresql-15-setup initdb
         a?$ createdb shop
         a$ systemctl start postgresql-15 && createdb shop
@@ -94,7 +94,7 @@ def test_debian_services_have_init_scripts() -> None:
     play(f"a$ apt install -y pacemaker\n{steps}", os="ubuntu")
 
 
-def test_spellings_of_early_el_7() -> None:
+def test_early_el7_syntax_is_accepted() -> None:
     steps = """a$ pcs property set crmd-transition-delay=2s
         a$ pcs resource create extra IPaddr2 params ip=192.168.0.99 && pcs resource show extra
         = Attributes: ip=192.168.0.99
@@ -103,7 +103,7 @@ def test_spellings_of_early_el_7() -> None:
     play(steps, os="el7", scenario="two-servers")
 
 
-def test_preparations_without_effect_succeed() -> None:
+def test_no_op_setup_commands_succeed() -> None:
     play("""a$ dnf install -y targetcli ntp && systemctl enable --now target ntpd
         a$ targetcli iscsi/ create iqn.2020-01.example:disk
         = already sees the shared disks
@@ -115,14 +115,14 @@ def test_preparations_without_effect_succeed() -> None:
         = has no effect""")
 
 
-def test_ping_names_the_host_only_if_it_was_given_by_name() -> None:
+def test_ping_prints_hostname_only_for_named_target() -> None:
     play("""a$ sed -i '1i 192.168.0.1 router.example router' /etc/hosts; ping -c1 router
         = from router.example (192.168.0.1): icmp_seq=1
         a$ ping -n -c1 router; ping -c1 192.168.0.1
         ! router.example""")
 
 
-def test_auxiliary_units_come_with_their_service() -> None:
+def test_auxiliary_units_are_installed_with_service() -> None:
     steps = """a?$ systemctl disable apache-htcacheclean
         a$ apt install -y apache2; systemctl disable --now apache2.service apache-htcacheclean.service
         = has no effect
@@ -131,18 +131,18 @@ def test_auxiliary_units_come_with_their_service() -> None:
 
 
 @pytest.mark.parametrize(("os", "program"), [("sles15", "zypper"), ("ubuntu", "apt-cache"), ("el9", "dnf")])
-def test_a_search_without_a_match_names_the_catalog(os: str, program: str) -> None:
+def test_empty_package_search_mentions_catalog(os: str, program: str) -> None:
     play(f"a$ {program} search libltdl\n= simulation's package catalog", os=os)
 
 
-def test_a_fence_device_accepts_a_key_but_no_login() -> None:
+def test_fence_device_accepts_ssh_key_but_rejects_login() -> None:
     session = Session(scenario="bare", os="el9", nodes=["a", "b"], power_switch="192.168.0.77")
     assert session.run("a", "ssh-keygen; ssh-copy-id root@192.168.0.77").exit == 0
     assert session.run("a", "ssh 192.168.0.77 uptime").exit == 3
     assert session.run("a", "ssh-copy-id 192.168.0.78").exit == 255
 
 
-def test_a_missing_sbd_device_gets_the_hint_for_disks() -> None:
+def test_missing_sbd_device_prints_symlink_hint() -> None:
     disk = "/dev/disk/by-id/scsi-1234"
     steps = f"""all$ dnf install -y sbd
         a?$ sbd -d {disk} create
@@ -154,7 +154,7 @@ def test_a_missing_sbd_device_gets_the_hint_for_disks() -> None:
 
 
 @pytest.mark.parametrize("line", ["pcs resource create z systemd:graylog", "crm configure primitive z systemd:graylog"])
-def test_a_service_resource_names_its_skipped_package(line: str) -> None:
+def test_service_resource_error_names_skipped_package(line: str) -> None:
     session = Session(scenario="two-servers", os="el9", nodes=["a", "b"])
     session.run("a", "dnf install -y graylog-server; pcs property set stonith-enabled=false")
     assert "package graylog-server" in session.run("a", line).stderr
@@ -170,7 +170,9 @@ def test_a_service_resource_names_its_skipped_package(line: str) -> None:
         ("postgresql12-server", "/usr/pgsql-12/bin/postgresql-12-setup", "postgresql-12", "12/data", "standby.signal"),
     ],
 )
-def test_a_postgres_standby_follows_its_version(package: str, setup: str, unit: str, data: str, marker: str) -> None:
+def test_postgres_standby_marker_depends_on_version(
+    package: str, setup: str, unit: str, data: str, marker: str
+) -> None:
     data = f"/var/lib/pgsql/{data}"
     steps = f"""all$ yum install -y {package}
         a$ {setup} initdb && systemctl start {unit}
@@ -182,7 +184,7 @@ def test_a_postgres_standby_follows_its_version(package: str, setup: str, unit: 
 
 
 @pytest.mark.parametrize("line", ["su - postgres", "su -l postgres", "sudo su - postgres", "sudo -iu postgres"])
-def test_a_login_as_another_user_changes_the_directory_until_exit(line: str) -> None:
+def test_login_shell_changes_directory_until_exit(line: str) -> None:
     play(f"""a$ dnf install -y postgresql-server; cd /tmp; {line}
         a$ (exit); echo $PWD ~
         = /var/lib/pgsql /var/lib/pgsql
@@ -190,7 +192,7 @@ def test_a_login_as_another_user_changes_the_directory_until_exit(line: str) -> 
         = /tmp /root""")
 
 
-def test_paf_fails_over_with_a_recovery_template() -> None:
+def test_paf_fails_over_with_recovery_template() -> None:
     data = "/var/lib/pgsql/9.6/data"
     steps = f"""all$ yum install -y postgresql96-server resource-agents-paf
         a$ /usr/pgsql-9.6/bin/postgresql96-setup initdb && systemctl start postgresql-9.6

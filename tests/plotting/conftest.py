@@ -1,4 +1,4 @@
-"""Plot tests use a non-interactive backend and leave no figures open."""
+"""Fixtures that select a non-interactive backend and close all figures."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Plots display in a fresh kernel without set-up, and the committed outputs of the tour are current."""
+"""Tests that plots display in a fresh kernel and that the tour's committed outputs are current."""
 
 from pathlib import Path
 
@@ -25,7 +25,7 @@ def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["tour", "tour-ja"])
 @pytest.mark.slow
-def test_the_tour_reproduces_its_committed_outputs(name: str, tmp_path: Path) -> None:
+def test_tour_reproduces_committed_outputs(name: str, tmp_path: Path) -> None:
     def summarize(notebook: nbformat.NotebookNode) -> list[object]:
         return [
             (count_images(cell), "".join(out.get("text") or out.data["text/plain"] for out in cell.outputs))

@@ -1,4 +1,4 @@
-"""The placement plot shows what really runs and fits any Axes."""
+"""Tests for the content and layout of the placement plot."""
 
 import matplotlib as mpl
 import pytest
@@ -55,14 +55,14 @@ def create_view(nodes: int, resources: int) -> ClusterView:
 
 
 @pytest.mark.parametrize("name", STORIES)
-def test_plot_matches_running(name: str) -> None:
+def test_plot_matches_running_resources(name: str) -> None:
     running = story(name).running()
     assert read_gids(plot_placement(story(name))) == {f"{each}@{node}" for each in running for node in running[each]}
     assert find_defects(pyplot.gcf()) == []
     assert find_defects(plot_small(story(name), "ja")) == []
 
 
-def test_untracked_and_dead_instances() -> None:
+def test_untracked_and_dead_instances_are_shown() -> None:
     session = story("settled").fork("manual")
     session.run("node2", "systemctl start httpd")
     assert {"httpd@node1", "httpd@node2"} <= read_gids(plot_placement(session))
@@ -87,7 +87,7 @@ def test_problems_are_labeled(lang: str, labels: list[str]) -> None:
     assert find_defects(figure) == []
 
 
-def test_alt_text() -> None:
+def test_alt_text_describes_cluster_state() -> None:
     assert plot_placement(BROKEN).get_label() == (
         "node1 is online (DC); node2 is in standby mode; vip runs on node2; vip is banned from node1 by"
         " cli-ban-web-on-node1; httpd is not running; httpd failed 3 times on node1; httpd can no longer start on node2"
@@ -97,7 +97,7 @@ def test_alt_text() -> None:
     )
 
 
-def test_failover_keeps_the_row() -> None:
+def test_resource_keeps_row_after_failover() -> None:
     before, after = (
         {text.get_text(): text.get_position() for text in plot_small(story(name)).axes[0].texts}
         for name in ("settled", "failover")
@@ -119,7 +119,7 @@ def test_small_axes_count_omitted_nodes() -> None:
     assert f"Nodes not shown: {32 - len(read_gids(figure.axes[0], 'node'))}" in read_texts(figure)
 
 
-def test_default_size_shows_a_large_cluster_in_full() -> None:
+def test_default_size_shows_entire_large_cluster() -> None:
     ax = plot_placement(create_view(16, 100))
     assert len(read_gids(ax)) == 100
     assert min(float(text.get_fontsize()) for text in ax.texts) >= 8
@@ -140,7 +140,7 @@ def test_stopped_resources_fit(lang: str, names: list[str]) -> None:
     assert find_defects(plot_small(view, lang)) == []
 
 
-def test_remote_node_shares_a_vertex_with_its_connection() -> None:
+def test_remote_node_shares_vertex_with_connection() -> None:
     view = ClusterView(
         (NodeView("node1", "online"), NodeView("far", "online", kind="remote")),
         (ResourceView("far", running=("node1",)), ResourceView("db", running=("far",))),
@@ -150,12 +150,12 @@ def test_remote_node_shares_a_vertex_with_its_connection() -> None:
     assert read_gids(plot_placement(view)) == {"far@node1", "db@far"}
 
 
-def test_highlight() -> None:
+def test_highlight_marks_nodes_and_resources() -> None:
     ax = plot_placement(BROKEN, highlight=["node:node1", "resource:vip@node2"])
     assert read_gids(ax, "highlight") == {"node1", "vip@node2"}
 
 
-def test_plotting_into_axes_leaves_global_state_alone() -> None:
+def test_plotting_into_axes_does_not_change_global_state() -> None:
     before = dict(mpl.rcParams)
     plot_small(BROKEN, "ja")
     assert dict(mpl.rcParams) == before

@@ -1,4 +1,4 @@
-"""The plots agree with the tools after every step of generated sessions. Lessons: ``tests/lab/test_lessons.py``."""
+"""Tests that plots agree with the tools in generated sessions. For lessons, see ``tests/lab/test_lessons.py``."""
 
 import random
 from itertools import product
@@ -15,12 +15,12 @@ SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.ge
 @pytest.mark.parametrize(
     ("cluster", "seed"), [SAMPLE, *(pytest.param(*case, marks=pytest.mark.slow) for case in OTHERS)]
 )
-def test_plots_match_the_tools_after_every_step(cluster: str, seed: int) -> None:
+def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
     session, rng = start_session(cluster), random.Random(f"{cluster} {seed}")
     for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):
         node, peer = rng.sample(session.nodes, 2)
         victims = [(name, at) for name, nodes in session.running().items() for at in nodes if name != "switch"]
-        if victims:  # A failure first, so that the disturbance has a fail count to affect.
+        if victims:  # Cause a failure first so that the fault has a fail count to affect.
             resource, node = rng.choice(victims)
             peer = rng.choice([other for other in session.nodes if other != node])
             session.kill(resource, node)

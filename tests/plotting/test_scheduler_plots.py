@@ -33,7 +33,7 @@ def test_recorded_configuration_is_legible(plot: Plot, case: str) -> None:
 
 
 @each_plot
-def test_large_cluster_fits_a_small_subplot(plot: Plot) -> None:
+def test_large_cluster_fits_small_subplot(plot: Plot) -> None:
     figure = Figure(figsize=(7, 3))
     ax, other = figure.subplots(1, 2)
     assert plot(large(), ax=ax) is ax
@@ -45,7 +45,7 @@ def test_large_cluster_fits_a_small_subplot(plot: Plot) -> None:
 
 
 @each_plot
-def test_style_resizing_and_vector_formats(plot: Plot) -> None:
+def test_plot_supports_styles_resizing_and_vector_formats(plot: Plot) -> None:
     with pyplot.style.context("dark_background"):
         ax = plot(story("failover"), lang="ja")
     assert "white" in {text.get_color() for text in ax.texts}
@@ -56,7 +56,7 @@ def test_style_resizing_and_vector_formats(plot: Plot) -> None:
 
 
 @each_plot
-def test_message_without_a_cluster(plot: Plot) -> None:
+def test_plot_shows_message_without_cluster(plot: Plot) -> None:
     assert plot(Session("bare", dialect="1.1", lang="ja")).get_label() == translate("picture.no_cluster", "ja")
 
 

@@ -24,7 +24,7 @@ def generate_graphs(draw: st.DrawFn) -> nx.DiGraph[int]:
 
 
 @given(generate_graphs(), st.sampled_from([0, 1]))
-def test_boxes_are_disjoint_and_inside_their_lanes(graph: nx.DiGraph[int], along: int) -> None:
+def test_boxes_are_disjoint_and_inside_lanes(graph: nx.DiGraph[int], along: int) -> None:
     layout = compute_layout(graph, vertical=bool(along))
     centers, sizes = layout.positions, nx.get_node_attributes(graph, "size")
     for a, b in combinations(graph, 2):
@@ -37,7 +37,7 @@ def test_boxes_are_disjoint_and_inside_their_lanes(graph: nx.DiGraph[int], along
 
 
 @given(generate_graphs())
-def test_routes_connect_their_boxes_and_cross_none(graph: nx.DiGraph[int]) -> None:
+def test_routes_connect_endpoints_without_crossing_boxes(graph: nx.DiGraph[int]) -> None:
     layout, sizes = compute_layout(graph), nx.get_node_attributes(graph, "size")
     assert set(layout.routes) == set(graph.edges) - set(nx.selfloop_edges(graph))
     for (a, b), route in layout.routes.items():

@@ -1,4 +1,4 @@
-"""The fail-count and history plots, and the figures that combine plots."""
+"""Tests for the fail count plot, the history plot, and combined figures."""
 
 import io
 
@@ -22,7 +22,7 @@ def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
     return [tuple(path.get_extents().extents) for each in collections for path in each.get_paths()]
 
 
-def test_lines_and_bands_show_the_tables() -> None:
+def test_lines_and_bands_match_tables() -> None:
     session = story("outage")
     ax = session.plot.failcounts()
     assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
@@ -32,14 +32,14 @@ def test_lines_and_bands_show_the_tables() -> None:
     assert {"Simulated time (s)", "Fail count", "migration-threshold=3", "cleanup"} <= set(read_texts(ax.figure))
 
 
-def test_bars_show_the_placement_table() -> None:
+def test_bars_match_placement_table() -> None:
     session = story("failover")
     bars = read_extents(session.plot.history(), "placement")
     expected = session.placement().query("resource == 'httpd'")[["start", "end"]].fillna(session.time)
     assert [[max(0, left), right] for left, low, right, high in bars if low < 1 < high] == expected.to_numpy().tolist()
 
 
-def test_infinity_has_its_own_level_and_no_threshold_is_invented() -> None:
+def test_infinity_has_separate_level_and_no_threshold_line() -> None:
     session = Session("tutorial")
     session.run("node1", "crm resource meta httpd set migration-threshold INFINITY")
     removed = session.time
@@ -53,14 +53,14 @@ def test_infinity_has_its_own_level_and_no_threshold_is_invented() -> None:
     assert read_extents(Session("two-servers").plot.failcounts(), "threshold") == []
 
 
-def test_a_copy_started_outside_the_cluster_is_plotted() -> None:
+def test_instance_started_outside_cluster_is_plotted() -> None:
     session = Session("tutorial")
     session.run("node2", "systemctl start httpd")
     assert session.running()["httpd"] == ["node1", "node2"]
     assert_plots_match(session)
 
 
-def test_the_recent_view_keeps_earlier_fail_counts() -> None:
+def test_recent_view_keeps_earlier_fail_counts() -> None:
     session = story("failover").fork()
     for _ in range(13):
         session.wait(20)
@@ -78,7 +78,7 @@ def test_figures_have_no_layout_defects(name: str, lang: str) -> None:
 
 
 @pytest.mark.parametrize("kind", PLOT_KINDS)
-def test_plots_use_the_given_axes_and_style(kind: str) -> None:
+def test_plots_use_given_axes_and_style(kind: str) -> None:
     with plt.rc_context({"text.color": "#123456"}):
         figure, (empty, used) = plt.subplots(2)
         assert getattr(Session("bare").plot, kind)(ax=empty) is empty
@@ -95,7 +95,7 @@ def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: byte
     assert file.getvalue().startswith(magic)
 
 
-def test_every_fault_has_a_label() -> None:
+def test_every_fault_has_label() -> None:
     assert all(map(has_message, {f"plot.action.{fault}" for fault in FAULTS}))
 
 
@@ -111,7 +111,7 @@ def test_invalid_arguments_leave_no_figure(kind: str) -> None:
     assert plt.get_fignums() == before
 
 
-def test_promotable_clone_has_the_color_of_its_promoted_node() -> None:
+def test_promotable_clone_uses_color_of_promoted_node() -> None:
     session = Session.from_config(
         "property stonith-enabled=false\n"
         "primitive db ocf:pacemaker:Stateful\n"
@@ -125,7 +125,7 @@ def test_promotable_clone_has_the_color_of_its_promoted_node() -> None:
     assert first == second
 
 
-def test_small_figure_keeps_the_failed_resource_and_separates_the_ticks() -> None:
+def test_small_figure_keeps_failed_resource_and_separates_ticks() -> None:
     lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
     session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
     session.run("node1", "attrd_updater -n 'fail-count-a#start_0' -U INFINITY")

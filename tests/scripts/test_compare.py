@@ -1,4 +1,4 @@
-"""The comparison with real nodes fails on any difference and rejects what it cannot play."""
+"""Tests for the script that compares sessions with real nodes."""
 
 from __future__ import annotations
 
@@ -45,11 +45,11 @@ def write_session(folder: Path, *lines: dict[str, Any]) -> str:
         (SETTLED | {"contains": ["a"]}, UNPLAYABLE),
     ],
 )
-def test_every_line_counts_even_if_the_final_state_matches(tmp_path: Path, line: dict[str, Any], status: int) -> None:
+def test_every_line_is_compared_even_if_final_state_matches(tmp_path: Path, line: dict[str, Any], status: int) -> None:
     assert main(["compare", write_session(tmp_path, line, SETTLED)]) == status
 
 
-def test_comparing_nothing_fails(tmp_path: Path) -> None:
+def test_compare_fails_without_recordings(tmp_path: Path) -> None:
     assert main(["compare", str(tmp_path)]) == UNPLAYABLE
     assert main(["compare", str(tmp_path / "missing.session.jsonl")]) == UNPLAYABLE
 
@@ -75,7 +75,7 @@ def test_unplayable_input_is_rejected(header: dict[str, Any], line: dict[str, An
         check_playable(HEADER | header, [line])
 
 
-def test_play_fails_without_writing_a_recording(tmp_path: Path) -> None:
+def test_play_fails_without_writing_recording(tmp_path: Path) -> None:
     session = write_session(tmp_path, {"fault": "broken", "node": "node1"}, SETTLE)
     assert main(["play", str(tmp_path / "out"), "--again", session]) == UNPLAYABLE
     assert list((tmp_path / "out").iterdir()) == []

@@ -1,4 +1,4 @@
-"""What is fetched of Pacemaker's suite lies where the tests look for it, in the form that they read."""
+"""Tests for downloading and extracting Pacemaker's regression suite."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ FILES = {
 
 
 def archive(folder: Path, contents: dict[str, str] = FILES) -> str:
-    """The address of an archive as a release has it."""
+    """Create an archive with the layout of a Pacemaker release and return its URL."""
     path = folder / "release.tar.gz"
     with tarfile.open(path, "w:gz") as made:
         for name, text in contents.items():
@@ -43,21 +43,21 @@ def files(folder: Path) -> set[str]:
     return {each.relative_to(folder).as_posix() for each in folder.rglob("*") if each.is_file()}
 
 
-def test_everything_is_fetched(tmp_path: Path) -> None:
+def test_all_cases_are_fetched_by_default(tmp_path: Path) -> None:
     suite = tmp_path / "suite"
     assert fetch(archive(tmp_path), suite) == 3
     assert files(suite) == {"args.json", "xml/simple.xml", "xml/dated.xml", "xml/other.xml", "exp/dated.exp"}
     assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"], "other": ["-t", "2005-021"]}
 
 
-def test_only_what_is_wanted_is_fetched(tmp_path: Path) -> None:
+def test_only_requested_cases_are_fetched(tmp_path: Path) -> None:
     suite = tmp_path / "suite"
     assert fetch(archive(tmp_path), suite, {"dated"}) == 1
     assert files(suite) == {"args.json", "xml/dated.xml", "exp/dated.exp"}
     assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"]}
 
 
-def test_command_fails_until_the_suite_is_complete(
+def test_command_fails_until_suite_is_complete(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(fetch_suite, "RECORDINGS", tmp_path)

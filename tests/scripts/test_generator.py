@@ -1,4 +1,4 @@
-"""Random sessions for real nodes: the same for the same seed, and the simulation plays every one of them."""
+"""Tests for the generator of random sessions for real nodes."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from tests.support import generate_seeds
 NOT_MODELLED = 3
 
 
-def test_a_seed_makes_one_session() -> None:
+def test_session_is_determined_by_seed() -> None:
     assert generate_session(5) == generate_session(5)
     assert generate_session(5)[1:] != generate_session(7)[1:]
     assert [len(generate_session(seed)[0]["nodes"]) for seed in (1, 2)] == [3, 2]
 
 
 @pytest.mark.slow
-def test_the_simulation_plays_random_sessions_to_their_end() -> None:
+def test_random_sessions_use_only_simulated_features() -> None:
     for seed in generate_seeds(8, first=1):
         head, *lines = generate_session(seed)
         world = Session.from_header(head).world

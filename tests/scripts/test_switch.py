@@ -1,4 +1,4 @@
-"""The fence agent of the real nodes and their power switch understand each other."""
+"""Tests for the fence agent and power switch server that the real nodes use."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def _fence(**given: object) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, str(AGENT)], input=told, capture_output=True, text=True, timeout=30)
 
 
-def test_an_agent_switches_the_outlet_that_it_names() -> None:
+def test_agent_switches_named_outlet() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
     with socket.create_server(("127.0.0.1", 0)) as door:
         device = {"ip": "127.0.0.1", "ipport": door.getsockname()[1]}
@@ -36,7 +36,7 @@ def test_an_agent_switches_the_outlet_that_it_names() -> None:
     assert _fence(**device, action="off", plug=1).returncode == 1
 
 
-def test_a_board_switches_its_own_machine() -> None:
+def test_bmc_switches_only_its_machine() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
     with socket.create_server(("127.0.0.1", 0)) as door:
         boards = {"node1": "127.0.0.9", "node2": "127.0.0.1"}
@@ -46,6 +46,6 @@ def test_a_board_switches_its_own_machine() -> None:
         switch.close()
 
 
-def test_pacemaker_learns_what_the_agent_takes() -> None:
+def test_agent_metadata_lists_parameters() -> None:
     described = ET.fromstring(_fence(action="metadata").stdout)
     assert {"ip", "plug", "username"} <= {one.get("name") for one in described.iterfind("parameters/parameter")}

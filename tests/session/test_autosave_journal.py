@@ -1,4 +1,4 @@
-"""The autosave file is always a valid session file with all completed inputs."""
+"""Tests that the autosave file is always a valid session file with all completed inputs."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def test_play_warns_about_truncated_line(tmp_path: Path, capsys: pytest.CaptureF
     assert "the last line is truncated" in output.err
 
 
-def test_other_corruption_raises() -> None:
+def test_corrupt_middle_line_raises() -> None:
     with pytest.raises(SessionError, match="line 2"):
         autosave_journal.parse_journal('{"hasim": 1}\n{"wait": \n{"wait": 1}\n')
 
@@ -147,12 +147,12 @@ def test_conflict_prevents_writing(tmp_path: Path) -> None:
     mine, yours = AutosaveJournal(str(tmp_path / "x.hasim.jsonl")), AutosaveJournal(str(tmp_path / "x.hasim.jsonl"))
     one.run("node1", "true")
     mine.save(capture_state(one))
-    other.run("node2", "true")  # as long as the line of the first
+    other.run("node2", "true")  # Same length as the first session's line.
     with pytest.raises(JournalConflictError):
         yours.save(capture_state(other))
     assert Session.load(mine.path).dumps() == one.dumps()
     assert yours.back_up() == str(tmp_path / "x.earlier-1.hasim.jsonl")
-    yours.save(capture_state(other))  # what was there is safe
+    yours.save(capture_state(other))  # Allowed now that the file is backed up.
     one.wait(1)
     with pytest.raises(JournalConflictError):
         mine.save(capture_state(one))
@@ -170,7 +170,7 @@ def test_deleted_file_is_rewritten(tmp_path: Path) -> None:
     assert Session.load(file.path).dumps() == session.dumps()
 
 
-def test_language_does_not_affect_start() -> None:
+def test_has_same_start_ignores_language() -> None:
     header = {"hasim": 1, "scenario": "bare", "lang": "en"}
     assert autosave_journal.has_same_start(header, {**header, "lang": "ja", "kept": {}})
     assert not autosave_journal.has_same_start(header, {**header, "scenario": "tutorial"})

@@ -1,4 +1,4 @@
-"""DataFrames have the same columns and types with and without rows."""
+"""Tests that DataFrames have the same columns and dtypes with and without rows."""
 
 from hasim.replay.dataframes import build_frame
 from hasim.session import Session

@@ -12,7 +12,7 @@ ADDRESSES = ["10.4.2.1/20", "10.4.3.9/20"]
 
 
 @pytest.mark.parametrize("os", PROFILES)
-def test_web_cluster_fails_over_in_any_environment(os: str) -> None:
+def test_web_cluster_fails_over_on_every_os(os: str) -> None:
     session = Session("tutorial", os=os, nodes=["a", "b"], addresses=ADDRESSES, interface="enp7s0", links=2)
     session.power("a", on=False)
     assert session.running()["httpd"] == ["b"]
@@ -20,7 +20,7 @@ def test_web_cluster_fails_over_in_any_environment(os: str) -> None:
     assert session.run("b", "curl -s 10.4.15.254").stdout == "<html><body>b</body></html>\n"
 
 
-def test_os_selects_the_default_dialect() -> None:
+def test_os_selects_default_dialect() -> None:
     dialects = [Session("bare", os=os).dialect for os in ("el7", "el9", "el10")]
     assert dialects == ["1.1", "2.1", "3.0"]
     assert Session("bare", os="ubuntu", dialect="1.1").dialect == "1.1"
@@ -34,7 +34,7 @@ def test_os_selects_the_default_dialect() -> None:
         (["172.16.0.1", "172.16.0.2"], "fence_ipmilan ip=172.16.0.2"),
     ],
 )
-def test_fence_device_answers_at_the_given_address(power_switch: Any, device: str) -> None:
+def test_fence_device_responds_at_given_address(power_switch: Any, device: str) -> None:
     session = Session("two-servers", addresses=ADDRESSES, power_switch=power_switch)
     session.run("node1", f"pcs stonith create f {device} username=u password=p pcmk_host_list=node2")
     session.settle()
@@ -42,7 +42,7 @@ def test_fence_device_answers_at_the_given_address(power_switch: Any, device: st
     assert not session.world.machines["node2"].on
 
 
-def test_hardware_avoids_the_addresses_of_the_machines() -> None:
+def test_hardware_addresses_do_not_conflict_with_nodes() -> None:
     addresses = ["192.168.0.1", "192.168.0.101", "192.168.0.250"]
     network = Session("bare", nodes=["a", "b", "c"], addresses=addresses).world.network
     hosts = [*addresses, network.gateway, network.power_switch, network.hypervisor, *network.bmcs.values()]

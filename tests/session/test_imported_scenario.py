@@ -120,7 +120,7 @@ def test_any_fence_agent_fences_and_can_fail() -> None:
     (node,) = get_roles(session, "sap")
     session.fault("unplug", node=node)
     session.settle()
-    assert session.world.machines[node].on  # it was reset and came up again
+    assert session.world.machines[node].on  # The node was reset and has rebooted.
     assert get_roles(session, "sap").keys() != {node}
     session.undo()
     session.undo()

@@ -1,4 +1,4 @@
-"""No secret in a configuration or a typed command reaches an export, and the export replays in the same way."""
+"""Tests that exports contain no secrets from the configuration or commands, and still replay identically."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ def list_leaks(texts: dict[str, str]) -> list[tuple[str, str]]:
     return [(name, leak) for name, text in texts.items() for leak in re.findall(".{0,40}CANARY", text)]
 
 
-def test_no_export_contains_a_secret_of_the_cib(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_exports_contain_no_cib_secrets(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     text = build_cib()
     session = Session.from_config(text)
     assert "10.0.0.5" in session.run("n1", "cibadmin -Q").stdout
@@ -120,7 +120,7 @@ def test_no_export_contains_a_secret_of_the_cib(tmp_path: Path, capsys: pytest.C
     assert [] == list_leaks(texts)
 
 
-def test_check_exports_no_secret(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_check_output_contains_no_secrets(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, saved = tmp_path / "one.crm", tmp_path / "findings"
     statement = 'primitive db ocf:acme:db description=CANARY params login=CANARY options="-pCANARY"'
     source.write_text(f"node a\n{statement}\nproperty stonith-enabled=false", encoding="utf-8")
@@ -130,7 +130,7 @@ def test_check_exports_no_secret(tmp_path: Path, capsys: pytest.CaptureFixture[s
     assert [] == list_leaks(files | {"output": "".join(capsys.readouterr())})
 
 
-def test_no_export_contains_a_typed_secret(tmp_path: Path) -> None:
+def test_exports_contain_no_typed_secrets(tmp_path: Path) -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy params passwd=CANARY1")
     session.settle()
@@ -151,7 +151,7 @@ def test_no_export_contains_a_typed_secret(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("line", COMMAND_LINES)
-def test_password_in_a_command_line(line: str) -> None:
+def test_command_line_password_is_masked(line: str) -> None:
     session = Session("bare")
     session.run("node1", line)
     assert "CANARY" not in decode_link(session.to_link())
@@ -170,11 +170,11 @@ def test_password_in_a_command_line(line: str) -> None:
         "mysql -p -u root",
     ],
 )
-def test_harmless_command_line(line: str) -> None:
+def test_harmless_command_line_has_no_secrets(line: str) -> None:
     assert [] == find_secrets(line, ["mkdir", "ss", "crm_resource"])
 
 
-def test_value_that_decides_the_outcome_is_kept() -> None:
+def test_value_that_affects_outcome_is_not_masked() -> None:
     session = Session("bare")
     session.run("node1", "mysql -pCANARY; key=/etc/hosts; test -f $key")
     with pytest.warns(UserWarning, match="input 1 keeps a value"):
@@ -198,17 +198,17 @@ def test_changed_parameter_still_restarts_only_its_resource() -> None:
 
 
 @pytest.mark.parametrize("name", ["stonith-action", "fencing-action", "no_quorum_policy"])
-def test_cluster_property_is_kept(name: str) -> None:
+def test_cluster_property_is_not_masked(name: str) -> None:
     options = build_attributes(name, "suicide", "cluster_property_set", owner="options")
     given = Cib.empty().with_section(parse_xml(f"<crm_config>{options}</crm_config>"))
     assert (given, ()) == strip_cib(given)
 
 
-def test_allow_list_has_every_parameter_that_the_simulation_reads() -> None:
-    # These are only displayed, or only tested for being empty, and usually hold command lines.
+def test_allow_list_covers_all_simulated_parameters() -> None:
+    # These parameters often hold command lines, and are only displayed or checked for being empty.
     withheld = {"cmdline_options", "args", "options", "run_opts", "subject", "testregex", "user"}
     withheld |= {"envfiles", "testurl", "use_ipv6"}
-    # In an imported cluster, stubs replace the agents that read these.
+    # In an imported cluster, stubs replace the agents that read these parameters.
     withheld |= {"additional_parameters", "status10regex", "status10url"}
     reads = re.compile(
         r"(?:parameters(?:\(\w+\))?(?:\.get\(|\[)|get_(?:parameter|milliseconds)\(|list_parameter_values\(\s*\w+, )"
@@ -267,7 +267,7 @@ def test_stripping_does_not_change_scheduling(path: Path) -> None:
         "echo 'root:$6$salt$CANARY0123456789abcdefghij:' > /root/shadow",
     ],
 )
-def test_password_in_host_administration(line: str) -> None:
+def test_password_in_admin_command_is_masked(line: str) -> None:
     session = Session("bare", os="el9")
     session.run("node1", line)
     replay = Session.from_link(session.to_link())
@@ -285,12 +285,12 @@ def test_password_in_host_administration(line: str) -> None:
         "ssh-keygen -N '' -f /root/k",
     ],
 )
-def test_account_command_without_a_password(line: str) -> None:
+def test_account_command_without_password_has_no_secrets(line: str) -> None:
     assert [] == find_secrets(line)
 
 
 @pytest.mark.parametrize("source", ["prompt", "shadow"])
-def test_masked_password_still_matches_the_stored_one(source: str, tmp_path: Path) -> None:
+def test_masked_password_still_matches_stored_hash(source: str, tmp_path: Path) -> None:
     session = Session("bare", os="el9")
     session.run("node1", "dnf --enablerepo=highavailability install -y pcs; systemctl start pcsd")
     digest = sha256(b"CANARY").hexdigest()

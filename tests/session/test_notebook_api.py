@@ -84,7 +84,7 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
     assert session.can_redo
 
 
-def test_pickle_is_not_subject_to_the_work_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pickle_bypasses_replay_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session("tutorial")
     session.kill("httpd")
     monkeypatch.setattr("hasim.session._REPLAY_BUDGET_INPUTS", 0)

@@ -1,4 +1,4 @@
-"""A session restored from a status section matches the cluster that it was recorded on."""
+"""Tests that a session restored from a status section matches the original cluster."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ property stonith-enabled=true no-quorum-policy=ignore
 
 
 def run_crm_mon(session: Session) -> str:
-    """Return crm_mon's output from the node list on."""
+    """Return crm_mon's output, starting at the node list."""
     node = next(name for name in session.nodes if session.view(name))
     return session.run(node, "crm_mon -1rfA").stdout.partition("Node List:")[2]
 
@@ -129,4 +129,4 @@ def test_promotion_scores_are_restored(healthy: Session) -> None:
     resumed.settle()
     view = resumed.view()
     assert view is not None
-    assert view.resources["db"][promoted] == "Promoted"  # it was fenced, and is back
+    assert view.resources["db"][promoted] == "Promoted"  # The node was fenced and has rejoined.

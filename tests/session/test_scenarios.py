@@ -41,7 +41,7 @@ def test_bare_has_no_cluster() -> None:
 
 
 @pytest.mark.parametrize("count", [1, 3, 16])
-def test_up_to_sixteen_nodes(count: int) -> None:
+def test_tutorial_supports_up_to_sixteen_nodes(count: int) -> None:
     names = [f"n{number}" for number in range(1, count + 1)]
     world = tutorial(nodes=names)
     assert list(read_statuses(world)["n1"].nodes) == sorted(names, key=lambda name: int(name[1:]))

@@ -42,7 +42,7 @@ def test_replay_is_deterministic(killed: Session) -> None:
     assert killed.dumps() == again.dumps()
 
 
-def test_undo_and_redo(killed: Session) -> None:
+def test_undo_then_redo_restores_state(killed: Session) -> None:
     session = killed.fork("undo")
     before = state(session)
     assert session.undo()
@@ -72,7 +72,7 @@ def test_forks_are_independent(killed: Session) -> None:
     assert {"httpd": {"node1": 2}} == fork.view().failcounts  # type: ignore[union-attr]
 
 
-def test_step_stops_at_the_next_visible_event(killed: Session) -> None:
+def test_step_stops_at_next_visible_event(killed: Session) -> None:
     session = killed.fork("step")
     session.run("node1", KILL)
     step = session.step()
@@ -82,7 +82,7 @@ def test_step_stops_at_the_next_visible_event(killed: Session) -> None:
     assert 0 < session.time - killed.time <= 20
 
 
-def test_saving_and_loading(killed: Session, tmp_path: Path) -> None:
+def test_save_and_load_round_trip(killed: Session, tmp_path: Path) -> None:
     file = str(tmp_path / "kept.jsonl")
     killed.save(file)
     assert state(killed) == state(Session.load(file))
@@ -95,7 +95,7 @@ def test_unknown_node_changes_nothing(killed: Session) -> None:
     assert before == killed.dumps()
 
 
-def test_tables(killed: Session) -> None:
+def test_tables_report_events_fail_counts_and_scores(killed: Session) -> None:
     assert ["time", "node", "kind", "text"] == list(killed.events().columns)
     assert [1] == list(killed.failcounts()["fail_count"])
     scores = killed.scores()
@@ -103,7 +103,7 @@ def test_tables(killed: Session) -> None:
     assert 1_000_000 == row["score"]
 
 
-def test_score_breakdown(killed: Session) -> None:
+def test_why_returns_score_breakdown_for_node(killed: Session) -> None:
     breakdown = killed.why("vip", "node1")
     assert breakdown.score == 1_000_000
     assert "stickiness" in {cause.kind for cause in breakdown.causes}

@@ -1,4 +1,4 @@
-"""Setup inputs belong to a session's initial state, not to its history."""
+"""Tests that setup inputs are part of a session's initial state rather than its history."""
 
 from typing import Any
 

@@ -88,7 +88,7 @@ def test_line_wrapping_is_tolerated() -> None:
         ("hasim1.abcdef.abcdef", "checksum"),
     ],
 )
-def test_error_messages(text: str, said: str) -> None:
+def test_invalid_link_error_states_reason(text: str, said: str) -> None:
     with pytest.raises(LinkError, match=said):
         decode_link(text)
 
@@ -129,7 +129,7 @@ def test_play_accepts_link(capsys: pytest.CaptureFixture[str]) -> None:
     assert "truncated" in capsys.readouterr().err
 
 
-def test_is_link() -> None:
+def test_is_link_distinguishes_links_from_paths() -> None:
     assert is_link(KNOWN)
     assert is_link(f"https://example.org/#{KNOWN}")
     assert not is_link("hasim1/session.jsonl")

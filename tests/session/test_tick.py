@@ -1,4 +1,4 @@
-"""`Session.tick` merges consecutive waits without changing the outcome."""
+"""Tests that `Session.tick` merges consecutive waits without changing the outcome."""
 
 from dataclasses import fields
 from typing import Any
@@ -18,7 +18,7 @@ from hasim.session import Session
         {"fault": "cut", "between": ["node1", "node2"]},
     ],
 )
-def test_replay_gives_the_same_world(cause: dict[str, Any]) -> None:
+def test_replay_of_merged_ticks_reproduces_world(cause: dict[str, Any]) -> None:
     session = Session("tutorial")
     session.apply(cause)
     for seconds in (0.1, 0.5, 0.7) * 30:
@@ -39,7 +39,7 @@ def test_explicit_wait_is_not_extended() -> None:
     assert [step.input.to_json()["wait"] for step in session.history] == [5, 1]
 
 
-def test_busy_period_is_split_but_undone_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_busy_period_is_split_but_undone_as_one_group(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(steps, "_MAX_MERGED_EVENTS", 10)
     session = Session("tutorial")
     session.kill("httpd", settle=False)

@@ -1,4 +1,4 @@
-"""The placement, fail-count and downtime tables."""
+"""Tests for the placement, fail count, and downtime tables."""
 
 import pytest
 from pandas.testing import assert_frame_equal
@@ -27,7 +27,7 @@ def test_any_service_is_down_while_all_nodes_are_off(agent: str) -> None:
     "command",
     ["pkill -9 httpd", "kill -9 $(cat /etc/httpd/run/httpd.pid)", "crm node standby", "crm resource stop web"],
 )
-def test_downtime_agrees_with_a_client_that_polls_every_second(command: str) -> None:
+def test_downtime_matches_polling_client(command: str) -> None:
     session = Session("tutorial")
     session.run("node1", command)
     session.wait(60)
@@ -43,40 +43,40 @@ def test_downtime_agrees_with_a_client_that_polls_every_second(command: str) -> 
         ({"fault": "power-off", "node": "node1"}, "not running"),
     ],
 )
-def test_an_outage_has_a_reason(fault: dict[str, object], reason: str) -> None:
+def test_outage_reason_depends_on_fault(fault: dict[str, object], reason: str) -> None:
     session = Session("tutorial")
     session.apply(fault)
     session.settle()
     assert session.downtime()["reason"].tolist() == [reason]
 
 
-def test_a_promotable_clone_is_down_without_a_promoted_instance() -> None:
+def test_promotable_clone_is_down_without_promoted_instance() -> None:
     session = start_session("rich 2.1")
     [node] = session.placement().query("role == 'Promoted'")["node"]
     session.standby(node)
     assert session.downtime("states")["reason"].tolist() == ["not promoted"]
 
 
-def test_a_resource_that_never_starts_is_down_unless_it_is_disabled() -> None:
+def test_never_started_resource_is_down_unless_disabled() -> None:
     configure = "primitive a ocf:pacemaker:Dummy\nprimitive b ocf:pacemaker:Dummy meta target-role=Stopped"
     session = Session("two-servers", configure=f"property stonith-enabled=false symmetric-cluster=false\n{configure}")
     session.wait(50)
     assert session.downtime()[["resource", "seconds"]].to_numpy().tolist() == [["a", 50]]
 
 
-def test_downtime_of_an_unknown_resource_is_an_error() -> None:
+def test_downtime_of_unknown_resource_raises() -> None:
     with pytest.raises(ValueError, match="'web'"):
         Session("tutorial").downtime("wbe")
 
 
-def test_fencing_resets_the_fail_count() -> None:
+def test_fencing_resets_fail_count() -> None:
     session = start_session("fenced 2.1")
     session.kill("two")
     assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
     assert [action.name for action in session.timeline().actions] == ["kill", "fenced"]
 
 
-def test_history_within_a_step_equals_that_of_many_short_steps() -> None:
+def test_timeline_is_independent_of_step_size() -> None:
     coarse, fine = start_session("fenced 2.1"), start_session("fenced 2.1")
     for session in (coarse, fine):
         session.kill("two", settle=False)
@@ -90,7 +90,7 @@ def test_history_within_a_step_equals_that_of_many_short_steps() -> None:
     assert_frame_equal(coarse.failcounts(), fine.failcounts())
 
 
-def test_the_cached_timeline_follows_undo_and_forks() -> None:
+def test_cached_timeline_follows_undo_and_forks() -> None:
     session = Session("tutorial")
     session.kill("httpd")
     killed, fork = session.timeline(), session.fork()
@@ -101,7 +101,7 @@ def test_the_cached_timeline_follows_undo_and_forks() -> None:
     assert fork.timeline() == killed
 
 
-def test_only_commands_that_change_the_cluster_are_marked() -> None:
+def test_only_commands_that_change_cluster_are_marked() -> None:
     session = Session("tutorial")
     session.kill("vip", settle=False)
     session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
@@ -110,13 +110,13 @@ def test_only_commands_that_change_the_cluster_are_marked() -> None:
 
 
 @pytest.mark.parametrize("table", ["placement", "failcounts", "downtime"])
-def test_empty_tables_keep_their_dtypes(table: str) -> None:
+def test_empty_tables_keep_dtypes(table: str) -> None:
     session = Session("tutorial")
     session.kill("httpd")
     assert_frame_equal(getattr(Session("bare"), table)(), getattr(session, table)().iloc[:0])
 
 
-def test_first_kill_in_an_imported_status_is_detected() -> None:
+def test_first_kill_after_status_import_is_detected() -> None:
     session = Session.from_config(Session("tutorial").run("node1", "cibadmin -Q").stdout)
     session.kill("httpd")
     assert session.failcounts()["fail_count"].tolist() == [1]
@@ -124,7 +124,7 @@ def test_first_kill_in_an_imported_status_is_detected() -> None:
 
 
 @pytest.mark.parametrize("agent", ["ocf:heartbeat:Dummy", "ocf:pacemaker:Stateful", "ocf:vendor:app"])
-def test_instances_of_a_unique_clone_run_and_can_be_killed(agent: str) -> None:
+def test_unique_clone_instances_run_and_can_be_killed(agent: str) -> None:
     session = Session.from_config(
         f"{NO_FENCING}primitive app {agent} op monitor interval=10s\n"
         "clone apps app meta globally-unique=true clone-max=4 clone-node-max=2"

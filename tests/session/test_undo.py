@@ -1,4 +1,4 @@
-"""Undo and redo operate on groups of inputs, also after saving and loading."""
+"""Tests that undo and redo operate on input groups, including after saving and loading."""
 
 from typing import Any
 
@@ -34,7 +34,7 @@ def test_undo_and_redo_move_by_groups(script: list[Any]) -> None:
         assert len(session.history) == done[-1]
 
 
-def test_nested_groups_undo_at_once() -> None:
+def test_nested_groups_are_undone_together() -> None:
     session = Session("bare")
     with session.undo_group():
         session.wait(1)
@@ -48,7 +48,7 @@ def test_nested_groups_undo_at_once() -> None:
     assert changes == [0, 3]
 
 
-def test_undo_and_redo_from_inside_group() -> None:
+def test_undo_and_redo_inside_group_move_to_boundary() -> None:
     session = Session("bare")
     session.wait(1)
     with session.undo_group():

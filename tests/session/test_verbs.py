@@ -1,4 +1,4 @@
-"""Tests for the verbs of Session."""
+"""Tests for the high-level actions of Session, such as kill, move, and cleanup."""
 
 from collections.abc import Callable
 from importlib.resources import files
@@ -35,7 +35,7 @@ def get_failcounts(session: Session) -> dict[str, dict[str, int]]:
 
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
-def test_verbs_on_groups_and_promotable_clones(dialect: str, tools: str) -> None:
+def test_actions_apply_to_groups_and_promotable_clones(dialect: str, tools: str) -> None:
     session = Session("two-servers", dialect=dialect, configure=CONFIG)
     session.kill("stack", settle=False)
     assert session.running() == {"app": [], "unit": [], "db": ["node1", "node2"]}
@@ -70,7 +70,7 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
 
 
 @pytest.mark.parametrize("demo", sorted(path.name for path in DEMOS.iterdir()))
-def test_kill_stops_every_resource_of_the_lectures(demo: str) -> None:
+def test_kill_stops_every_demo_resource(demo: str) -> None:
     header, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))
     session, tested = Session.from_header(header), set()
     for row in (row for _, row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
@@ -90,7 +90,7 @@ def test_kill_stops_every_resource_of_the_lectures(demo: str) -> None:
                     assert trial.running()[name] == [other for other in nodes if other != node], name
 
 
-def test_outage_depends_on_the_monitor_interval() -> None:
+def test_outage_depends_on_monitor_interval() -> None:
     seconds = []
     for interval in (10, 60):
         session = Session("tutorial")
@@ -103,7 +103,7 @@ def test_outage_depends_on_the_monitor_interval() -> None:
     assert seconds[1] - seconds[0] > 30
 
 
-def test_kill_spares_another_apache() -> None:
+def test_kill_ignores_unrelated_apache_process() -> None:
     session = Session("tutorial")
     own = {process.pid for process in session.world.machines["node1"].processes.find_by_name("httpd")}
     edit = "sed -e 's/^Listen 80/Listen 81/' -e '/PidFile/d' /etc/httpd/conf/httpd.conf > /tmp/b.conf"
@@ -115,7 +115,7 @@ def test_kill_spares_another_apache() -> None:
 
 
 @pytest.mark.parametrize(("fault", "seconds"), [("power-off", 30), ("unplug", 30), ("unplug", 0)])
-def test_commands_run_in_the_quorate_partition(fault: str, seconds: int) -> None:
+def test_commands_run_in_quorate_partition(fault: str, seconds: int) -> None:
     session = Session("two-servers", nodes=["a", "b", "c"], configure=CONFIG)
     session.fault(fault, node="a")
     session.wait(seconds)
@@ -123,7 +123,7 @@ def test_commands_run_in_the_quorate_partition(fault: str, seconds: int) -> None
     assert session.running()["db"] == ["c"]
 
 
-def test_undo_reverts_a_whole_verb() -> None:
+def test_undo_reverts_entire_action() -> None:
     session = Session("tutorial")
     session.kill("httpd")
     world = session.world
@@ -175,6 +175,6 @@ def test_rejected_call_changes_nothing(call: Callable[[Session], object], messag
     assert (session.history, session.redo_stack) == ((), (step,))
 
 
-def test_errors_use_the_session_language() -> None:
+def test_errors_use_session_language() -> None:
     with pytest.raises(ValueError, match=r"^リソース 'wbe' はありません。'web'"):
         Session("tutorial", lang="ja").kill("wbe")

@@ -1,4 +1,4 @@
-"""Helpers that several test folders share. This module locates external recordings and real programs."""
+"""Shared test helpers. This module locates external recordings and real programs."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def generate_seeds(count: int, first: int = 0) -> range:
 
 
 def require_shared(*parts: str) -> Path:
-    """Return a file or folder of the reference recordings; skips the test where it is absent."""
+    """Return the path of a reference recording, or skip the test if it is missing."""
     _check_tier("/".join(parts))
     path = RECORDINGS.joinpath(*parts)
     if not path.exists():
@@ -46,7 +46,7 @@ def list_recordings(folder: str, pattern: str) -> list[Path]:
 
 
 def require_program(name: str) -> str:
-    """Return the path of a real program; skips the test where it is absent."""
+    """Return the path of a real program, or skip the test if it is not installed."""
     _check_tier(name)
     path = shutil.which(name)
     if path is None:

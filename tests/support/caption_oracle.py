@@ -1,4 +1,4 @@
-"""Check that headlines are short and true, and that events are in order, against the simulated machines."""
+"""Checks that headlines are short and accurate, and that events are in order."""
 
 import re
 from collections.abc import Sequence
@@ -22,12 +22,12 @@ from hasim.views.animation.sentences import measure_width
 MAX_WIDTH = 140
 SENTENCE_END = re.compile(r"\.(?: |$)|。")
 FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、[。 ]| [,.;。、]|1000000|  |^ |^[がをにはで]")
-"""Matches unformatted fields, message keys and stray punctuation."""
+"""A pattern that matches unformatted fields, message keys, and stray punctuation."""
 RUNNING_KEYS = ("started", "again", "over", "moved", "live", "result.returned", "result.single", "result.single.spread")
 
 
 def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
-    """Build the animation of some steps, and assert the properties of its texts."""
+    """Build the animation for the steps and assert that its captions are valid."""
     animation = build_animation(before, steps, lang)
     events = [event for frame in animation.frames for event in frame.events]
     for text in (animation.summary, *(item.text for item in (*animation.frames, *events))):

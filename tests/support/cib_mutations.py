@@ -61,7 +61,7 @@ ATTRIBUTES = (
 
 
 def list_element_paths(root: Element) -> list[tuple[int, ...]]:
-    """Return the paths of all elements below the root, as child numbers."""
+    """Return the paths of all elements below the root, as tuples of child indexes."""
     paths: list[tuple[int, ...]] = []
     stack: list[tuple[Element, tuple[int, ...]]] = [(root, ())]
     while stack:
@@ -73,7 +73,7 @@ def list_element_paths(root: Element) -> list[tuple[int, ...]]:
 
 
 def get_element(root: Element, path: tuple[int, ...]) -> Element:
-    """Return the element that a path leads to."""
+    """Return the element at the given path."""
     for number in path:
         root = root.children[number]
     return root
@@ -136,7 +136,7 @@ def _mutation(draw: st.DrawFn, root: Element, paths: list[tuple[int, ...]]) -> E
 
 @st.composite
 def _value(draw: st.DrawFn, root: Element) -> str:
-    """Draw an absurd value, or one that occurs elsewhere in the document."""
+    """Draw an invalid value, or a value that occurs elsewhere in the document."""
     if draw(st.booleans()):
         return draw(st.sampled_from(ABSURD))
     return draw(st.sampled_from(sorted({value for element in root.walk() for value in element.attributes.values()})))

@@ -1,8 +1,8 @@
-"""Hypothesis strategies for teaching-sized clusters: configurations, and histories as a real cluster writes them.
+"""Hypothesis strategies for small clusters with realistic operation histories.
 
-`clusters()` draws a whole CIB: two to six nodes, primitives, groups and clones of every kind, constraints near ties
-and infinity, and a status section in which every resource was probed and then started, failed or left alone. What is
-drawn is valid for Pacemaker's schema, so a real program accepts it.
+`clusters()` draws a complete CIB with two to six nodes, all kinds of primitives, groups, and clones, and constraints
+with tied or infinite scores. In the status section, every resource was probed and may then have started or failed.
+The result is valid against Pacemaker's schema, so the real programs accept it.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from hasim.cib import Cib, Element
 from hasim.core.scheduler.history.digest import parameter_digest
 
 MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
-"""Overrides the number of examples per property."""
+"""An override for the number of examples per property."""
 
 
 def make_settings(examples: int) -> settings:
-    """Return quiet settings for a number of examples of any size."""
+    """Return Hypothesis settings with the given number of examples and no deadline or health checks."""
     return settings(
         max_examples=MORE or examples,
         deadline=None,
@@ -76,19 +76,19 @@ class ResourceDraft:
 
     @property
     def clone(self) -> bool:
-        """Whether it has instances."""
+        """Whether the resource is a clone."""
         return "clone" in self.kind
 
 
 def name_value_set(tag: str, id: str, values: Mapping[str, str]) -> list[Element]:
-    """Return a set of name/value pairs, or nothing for no pairs."""
+    """Return a list with one attribute set, or an empty list if there are no values."""
     pairs = tuple(
         Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items()
     )
     return [Element(tag, {"id": id}, pairs)] if pairs else []
 
 
-# configuration
+# Configuration section
 
 
 @st.composite
@@ -229,7 +229,7 @@ def _order(draw: st.DrawFn, number: int, specs: Sequence[ResourceDraft]) -> Elem
 @st.composite
 def _options(draw: st.DrawFn, features: ClusterFeatures) -> dict[str, str]:
     values = {"stonith-enabled": "true" if features.fencing and draw(st.integers(0, 2)) == 2 else "false"}
-    if values["stonith-enabled"] == "true":  # its default depends on how Pacemaker was built
+    if values["stonith-enabled"] == "true":  # The default of concurrent-fencing depends on how Pacemaker was built.
         values["concurrent-fencing"] = draw(st.sampled_from(("true", "false")))
     if features.options:
         choices = {
@@ -246,12 +246,12 @@ def _options(draw: st.DrawFn, features: ClusterFeatures) -> dict[str, str]:
     return values
 
 
-# status
+# Status section
 
 
 @dataclass(slots=True)
 class HistoryBuilder:
-    """One resource's history on one node, written operation by operation."""
+    """A builder for the operation history of one resource on one node."""
 
     resource: str
     agent: str
@@ -296,7 +296,7 @@ class HistoryBuilder:
         return self.calls
 
     def element(self) -> Element:
-        """Return the history as it stands in the status section."""
+        """Return the ``lrm_resource`` element."""
         attributes = {"id": self.resource, "class": "ocf", "provider": "pacemaker", "type": self.agent}
         return Element("lrm_resource", attributes, tuple(self.entries.values()))
 
@@ -313,7 +313,7 @@ class NodeDraft:
     calls: int = 1
 
     def element(self) -> Element | None:
-        """Return the ``node_state``; None for a node that was never seen."""
+        """Return the ``node_state`` element, or None for a node that was never seen."""
         if self.state == "unseen":
             return None
         up = self.state == "online"
@@ -384,7 +384,7 @@ def _count(node: NodeDraft, resource: str, operation: str, value: str) -> None:
 
 
 def _write_history(draw: st.DrawFn, spec: ResourceDraft, nodes: Sequence[NodeDraft], features: ClusterFeatures) -> None:
-    """Give every primitive of a resource its histories on the nodes that have a status."""
+    """Generate operation histories for every primitive of a resource on the given nodes."""
     if spec.clone:
         _write_clone(draw, spec, nodes, features)
         return
@@ -418,7 +418,7 @@ def _node_drafts(draw: st.DrawFn, count: int, features: ClusterFeatures) -> list
     return nodes
 
 
-# the whole
+# Complete CIB
 
 
 @st.composite

@@ -1,4 +1,4 @@
-"""Worlds and input shorthands for simulation tests."""
+"""Initial worlds and interventions for simulation tests."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ assert shell_runner, "units run commands, which the shell provides"
 
 
 def tutorial(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
-    """Return the tutorial's cluster, settled."""
+    """Return the settled tutorial cluster."""
     return build_initial_world({"scenario": "tutorial", "dialect": dialect, **head})
 
 
@@ -30,7 +30,7 @@ def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
 
 
 def after(world: World, *interventions: Deed, settled: bool = True) -> World:
-    """Apply each input in turn, settling after each, and return the world."""
+    """Apply the interventions in order, settling after each, and return the resulting world."""
     for step in interventions:
         sim = Simulation(world)
         step(sim)
@@ -41,7 +41,7 @@ def after(world: World, *interventions: Deed, settled: bool = True) -> World:
 
 
 def kill_httpd(node: str) -> Deed:
-    """Kill the web server's main process."""
+    """Return an intervention that kills the web server's main process."""
 
     def intervention(sim: Simulation) -> None:
         kill(sim, node, int(sim.machines[node].files.read(PID_FILE)), 9)
@@ -50,7 +50,7 @@ def kill_httpd(node: str) -> Deed:
 
 
 def kill_daemon(node: str, name: str) -> Deed:
-    """Kill a daemon."""
+    """Return an intervention that kills a daemon."""
 
     def intervention(sim: Simulation) -> None:
         for pid in find_pids(sim, node, name):
@@ -60,17 +60,17 @@ def kill_daemon(node: str, name: str) -> Deed:
 
 
 def fault(name: str, **where: object) -> Deed:
-    """Return an input that injects a fault."""
+    """Return an intervention that injects a fault."""
     return lambda sim: apply_fault(sim, name, where)
 
 
 def wait(seconds: float) -> Deed:
-    """Let time pass."""
+    """Return an intervention that advances the clock."""
     return lambda sim: sim.wait(int(seconds * 1000))
 
 
 def commit(text: str, node: str = "node1") -> Deed:
-    """Commit statements of the configure language in one go."""
+    """Return an intervention that commits crm configure statements in one transaction."""
 
     def intervention(sim: Simulation) -> None:
         access = LiveCluster(sim, node)
@@ -82,7 +82,7 @@ def commit(text: str, node: str = "node1") -> Deed:
 
 
 def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
-    """Edit a file."""
+    """Return an intervention that edits a file."""
 
     def intervention(sim: Simulation) -> None:
         machine = sim.machines[node]
@@ -92,7 +92,7 @@ def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
 
 
 def cleanup(resource: str, node: str) -> Deed:
-    """Return the request that ``crm_resource --cleanup`` sends."""
+    """Return an intervention that is equivalent to ``crm_resource --cleanup``."""
 
     def intervention(sim: Simulation) -> None:
         access = LiveCluster(sim, "node1")

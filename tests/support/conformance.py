@@ -21,7 +21,7 @@ REFUSED = 3
 
 @dataclass(slots=True)
 class CaseVerdict:
-    """The checks that one case passes; none are made if its input is unsupported."""
+    """The checks that a case passes. No checks are run if its input is unsupported."""
 
     refused: bool = False
     right: set[str] = field(default_factory=set)
@@ -39,7 +39,7 @@ def load_baseline() -> dict[str, list[str]]:
 
 
 def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
-    """Run one case as the suite does and compare with what it expects."""
+    """Run a case the way the suite does and compare the result with the expected output."""
     arguments = json.loads((SUITE / "args.json").read_text(encoding="utf-8")) if (SUITE / "args.json").exists() else {}
     given = ["crm_simulate", "-x", str(SUITE / "xml" / f"{name}.xml"), *arguments.get(name, [])]
     report = run_simulated([*given, "-S"])
@@ -87,7 +87,7 @@ def _lines(text: str) -> list[str]:
 
 
 def _graph(text: str) -> dict[str, list[str]]:
-    """Return every action with all its attributes, and its inputs; ids are kept, the feature set is not."""
+    """Map each action in a transition graph to its sorted inputs."""
     rows: dict[str, list[str]] = {}
     for synapse in ET.fromstring(text).iter("synapse"):
         inputs = sorted(_key(element) for trigger in synapse.iter("trigger") for element in trigger)

@@ -6,7 +6,7 @@ DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffspl
 
 
 def format_conf(totem: str = "", quorum: str = "two_node: 1", names: str = "ab", links: int = 1) -> str:
-    """Return a file with these totem and quorum lines, and one node for each letter of `names`."""
+    """Return a corosync.conf with the given totem and quorum lines and one node per letter of `names`."""
     nodes = "".join(
         f"node {{\nname: {name}\nnodeid: {number}\n"
         + "".join(f"ring{link}_addr: 10.{link}.0.{number}\n" for link in range(links))

@@ -1,10 +1,9 @@
-"""A fork server that runs the real crm many times with one interpreter start-up.
+"""A fork server that runs the real crm many times with a single interpreter startup.
 
-The real program takes half a second to start and thirty milliseconds to work. This script, run by the Python that crm
-is installed for, loads crm's code once as its own start script does and then forks for each run: the child gets its
-own arguments, standard streams, working directory and environment, calls crm's entry point and exits as it does. A
-request and an answer are one line of JSON each. `test_crm_show_generated.py` compares it with runs of the
-program.
+The real program takes 500 ms to start and 30 ms to run a command. This script runs under crm's Python interpreter,
+imports crm once, and forks for each command. Each child process gets its own arguments, standard streams, working
+directory, and environment. Requests and responses are single lines of JSON. `test_crm_show_generated.py` checks that
+the results match direct runs of the program.
 """
 
 import atexit
@@ -42,7 +41,8 @@ def _child(request, streams):
     for number, stream in enumerate(streams):
         os.dup2(stream.fileno(), number)
     sys.argv = ["/usr/sbin/crm", *request["arguments"]]
-    sys.stdout.reconfigure(line_buffering=True)  # what crm and its tools print comes in the order of a terminal
+    # Interleave the output of crm and its subprocesses as a terminal would.
+    sys.stdout.reconfigure(line_buffering=True)
     signal.alarm(120)
     try:
         code = main.run()
@@ -78,9 +78,9 @@ def run_crm(request):
     return [os.waitstatus_to_exitcode(status), *texts]
 
 
-cache = tempfile.mkdtemp()  # the exit handlers of a child would delete a TemporaryDirectory
+cache = tempfile.mkdtemp()  # A child's exit handlers would delete a TemporaryDirectory.
 cache_queries(cache)
-gc.freeze()  # a collection in a child would copy every page
+gc.freeze()  # Garbage collection in a child would copy every page.
 with os.fdopen(os.dup(1), "w") as pipe:
     for line in sys.stdin:
         pipe.write(json.dumps(run_crm(json.loads(line))) + "\n")

@@ -54,7 +54,7 @@ class RealCrm:
         )
 
     def run(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> CrmOutput:
-        """Run crm with `folder` as its home and ``cib.xml`` in it as its cluster."""
+        """Run crm with `folder` as its home directory and ``folder/cib.xml`` as its CIB."""
         beside = [path for path in map(Path, arguments) if path.is_absolute() and path.is_relative_to(folder.parent)]
         question = [arguments, stdin, str(folder)]
         places = [folder, *beside]
@@ -82,7 +82,7 @@ def get_real_crm() -> RealCrm:
 
 
 class SimulatedCrm:
-    """hasim's crm on a CIB in memory, with the same working directory."""
+    """The simulated crm, operating on an in-memory CIB with the same working directory."""
 
     def __init__(self, text: str, folder: PurePath) -> None:
         self.cluster = CibFile(text)
@@ -112,7 +112,7 @@ class SimulatedCrm:
 
 @dataclass(frozen=True)
 class CrmCall:
-    """One run of crm."""
+    """The arguments and standard input of a crm run."""
 
     arguments: tuple[str, ...]
     stdin: str = ""
@@ -123,7 +123,7 @@ _ADDRESS = re.compile("0x7[0-9a-f]{11}")
 
 
 def _comparable(output: CrmOutput) -> CrmOutput:
-    """Normalize output: the real checker reports dangling references and missing agents in arbitrary order."""
+    """Sort the error lines, because the real checker reports problems in arbitrary order, and mask addresses."""
     return CrmOutput(
         output.exit, _ADDRESS.sub("0x7f0000000450", output.stdout), "\n".join(sorted(output.stderr.split("\n")))
     )
@@ -135,13 +135,13 @@ def has_crashed(output: CrmOutput) -> bool:
 
 
 _NAMED_FAULTS = (
-    "in head_id_format",  # a set of properties or defaults that is only a reference to another
-    "in quote_wrap",  # a recipient or a date without its value
-    "in _is_complex",  # an alert whose sets stand in an order that it does not expect
-    "in _attr_set_str",  # a bundle for podman or rkt
-    "in match_rule_expression",  # a value that its own pattern for values does not fit
+    "in head_id_format",  # A property or defaults set that only references another set
+    "in quote_wrap",  # A recipient or date without a value
+    "in _is_complex",  # An alert with attribute sets in an unexpected order
+    "in _attr_set_str",  # A podman or rkt bundle
+    "in match_rule_expression",  # A value that crm's value pattern does not match
     "in _match_simple_exp",
-    "in cli_format",  # operations whose statement is empty
+    "in cli_format",  # Operations with an empty statement
     "in cli_path",
 )
 """The known crash sites of the real crm."""

@@ -38,7 +38,7 @@ def power_cycle(node: str) -> Inputs:
 
 
 def cases() -> dict[str, ExerciseCase]:
-    """Return all cases by the name of their exercise."""
+    """Return all cases, keyed by exercise name."""
     folder = Path(__file__).parents[1] / "course" / "solutions"
     modules = [import_module(f"tests.course.solutions.{path.stem}") for path in sorted(folder.glob("[lx]*.py"))]
     return {case.name: case for module in modules for case in module.CASES}

@@ -97,7 +97,7 @@ def _run_command(session: Session, nodes: list[str], command: str, *, must_fail:
 
 
 def _check_step(session: Session, step: str, outputs: list[str]) -> str:
-    """Play a step that is not a command, and return what is wrong or ""."""
+    """Run a non-command step and return a description of the problem, or "" if there is none."""
     match step.split():
         case ["=" | "!" as sign, *words] if words and outputs:
             wrong = (output for output in outputs if (" ".join(words) in _normalize(output)) != (sign == "="))

@@ -131,7 +131,7 @@ ONE_NODE = ("power-off", "power-on", "power-on", "unplug", "plug", "plug")
 
 
 def worlds() -> st.SearchStrategy[str]:
-    """Return the name of a world to begin with, see :func:`start_session`."""
+    """Return a strategy for the world names that :func:`start_session` accepts."""
     return st.sampled_from(["tutorial 2.1", "tutorial 1.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 
 
@@ -151,7 +151,7 @@ def start_session(name: str) -> Session:
 
 
 def inputs() -> st.SearchStrategy[Data]:
-    """Return one input. Nodes are drawn as numbers, see :func:`resolve_nodes`."""
+    """Return a strategy for a single input. Nodes are drawn as indexes; see :func:`resolve_nodes`."""
     node, pair = st.integers(0, 3), st.tuples(st.integers(0, 3), st.integers(1, 3))
     hosts = st.sampled_from([GATEWAY, VIP])
     return st.one_of(
@@ -178,7 +178,7 @@ def inputs() -> st.SearchStrategy[Data]:
 
 
 def resolve_nodes(data: Data, nodes: tuple[str, ...]) -> Data:
-    """Replace the node numbers in an input by names."""
+    """Replace the node indexes in an input with names."""
     resolved = dict(data)
     for key in {"at", "node"} & set(data):
         resolved[key] = nodes[data[key] % len(nodes)]

@@ -1,8 +1,8 @@
 """Known differences between the schedulers of Pacemaker 2.1.5 (the oracle) and 3.0 (which hasim follows).
 
-Every difference is a rule with a name. It says for which inputs it may show, and what it may change; the rest of the
-answer is still compared. Differences of text alone (labels, bullets, the words for maintenance, the score of inactive
-promotable instances) are levelled in `tests.support.scheduler_oracle`.
+Each difference has a name, a predicate for the inputs that it affects, and the parts of the output that it may change.
+The other parts are still compared. Purely textual differences (labels, bullets, maintenance wording, and the scores of
+inactive promotable instances) are normalized in `tests.support.scheduler_oracle`.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from tests.support.cib_strategies import NOW
 from tests.support.scheduler_oracle import SimulateOutput
 
 PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
-"""The parts of the output that a different placement changes: all but the current status."""
+"""The parts of the output that a different placement can change, which is all but the current status."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +43,9 @@ def find_unexplained_differences(cib: Cib, real: SimulateOutput, ours: SimulateO
 
 
 def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> bool:
-    """Keeping clone instances in place: 2.1.5 tries each instance once, since 2.1.7 the places are tried in a loop.
+    """Return whether a clone instance was assigned provisionally, so that its scores were printed twice.
 
-    It shows where an instance was assigned provisionally, so that its scores were printed twice.
+    To keep instances in place, 2.1.5 tries each instance once, whereas 2.1.7 and later retry in a loop.
     """
     return any(
         count > 1
@@ -56,9 +56,9 @@ def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateO
 
 
 def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return a resource with several colocations: 2.1.5 applies them in one pass, now mandatory ones come first.
+    """Return whether a resource has several colocations, including those implied by groups and clones.
 
-    Members of a group are colocated with each other; a clone's colocations are those of its instances.
+    2.1.5 applies them in one pass, whereas 3.0 applies mandatory colocations first.
     """
     counted: Counter[str] = Counter()
     for constraint in cib.constraints.all("rsc_colocation"):
@@ -70,19 +70,19 @@ def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: Simulate
 
 
 def optional_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return a finite negative colocation: since 2.1.7 unhappy anti-colocated dependents no longer move the primary."""
+    """Return whether there is an anti-colocation, whose dependent no longer moves the primary since 2.1.7."""
     return any(_score(constraint) < 0 for constraint in cib.constraints.all("rsc_colocation"))
 
 
 def optional_colocation_of_a_clone(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return a clone as dependent of a finite positive colocation: 2.1.5 does not pass it on to the instances."""
+    """Return whether a clone is the dependent of a finite positive colocation, which 2.1.5 ignores for instances."""
     clones = {clone.id for clone in cib.resources.all("clone")}
     constraints = cib.constraints.all("rsc_colocation")
     return any(constraint.get("rsc") in clones and 0 < _score(constraint) < 1_000_000 for constraint in constraints)
 
 
 def colocation_with_roles(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Colocations with a promotable clone or with roles: 2.1.5 adds them twice to promotion scores."""
+    """Return whether a colocation involves roles or a promotable clone. 2.1.5 adds it to promotion scores twice."""
     promotable = {clone.id for clone in cib.resources.all("clone") if _meta(clone, "promotable") == "true"}
     return any(
         {"rsc-role", "with-rsc-role"} & set(constraint.attributes)
@@ -92,7 +92,7 @@ def colocation_with_roles(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput
 
 
 def promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Promotable clones of groups: sorting, roles of members and their milestones were mended in 2.1.8 and 3.0."""
+    """Return whether there is a promotable group, whose sorting, roles, and pseudo-actions changed in 2.1.8 and 3.0."""
     return any(
         clone.first("group") is not None and _meta(clone, "promotable") == "true"
         for clone in cib.resources.all("clone")
@@ -100,22 +100,23 @@ def promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> 
 
 
 def ordered_clone_siblings(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Ordered clones: 2.1.5 orders an instance after the one before it only, now after all before it."""
+    """Return whether there is an ordered clone. 2.1.5 orders each instance only after its direct predecessor."""
     return len(cib.nodes.children) > 2 and any(
         _meta(clone, "ordered") == "true" for clone in cib.resources.all("clone")
     )
 
 
 def cancel_in_the_history(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return a simulated cancel leaves an entry of that name in the history, which 2.1.5 takes for a sign of life."""
+    """Return whether a monitor is canceled. 2.1.5 treats the resulting history entry as a sign of activity."""
     return any(" cancel=" in line for line in real.actions)
 
 
 def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return a group member is active but its predecessor is not: 3.0 stops the member before starting the predecessor.
+    """Return whether a group member is active while its predecessor is not.
 
-    2.1.5 has no such order. If the active member cannot be stopped, because its node is in maintenance for instance, it
-    starts the one before all the same, elsewhere, and waits for ever to start the active one after it.
+    3.0 stops the member before starting the predecessor. 2.1.5 has no such ordering: if the member cannot be stopped,
+    for
+    example because its node is in maintenance, 2.1.5 starts the predecessor elsewhere and never restarts the member.
     """
     groups = (
         descendant
@@ -128,16 +129,16 @@ def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours:
 
 
 def unmanaged_part_on_an_offline_node(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Return an unmanaged part of a group or clone on an offline node: 2.1.5 does not count the whole as active there.
+    """Return whether an unmanaged member of a group or clone is active on an offline node.
 
-    So it leaves out a group or clone that is active nowhere else, which 3.0 shows.
+    If the parent is not active elsewhere, 2.1.5 omits it from the status, whereas 3.0 shows it.
     """
     parts = (leaf for leaf in _unpacked(cib).leaves() if leaf.parent is not None and not leaf.managed)
     return any(not node.online for part in parts for node in part.active_on)
 
 
 def order_after_a_serialized_one(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
-    """Two orders of the same resources, the first of kind Serialize: 2.1.5 takes the second for a repetition."""
+    """Return whether an order constraint follows a Serialize order of the same pair. 2.1.5 drops it as a duplicate."""
     serialized = set()
     for constraint in cib.constraints.all("rsc_order"):
         pair = constraint.get("first"), constraint.get("then")

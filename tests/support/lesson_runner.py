@@ -57,7 +57,8 @@ def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
     first, last = map(nbformat.v4.new_code_cell, EDITIONS[edition])
     notebook.cells = [first, *notebook.cells, last]
     client = NotebookClient(notebook, timeout=600, kernel_name="python3", allow_errors=True)
-    return client.execute(cwd=str(folder), env=os.environ | {"HASIM_PREDICT": "off"})  # Nobody is there to answer.
+    # Disable prediction prompts, which need a user.
+    return client.execute(cwd=str(folder), env=os.environ | {"HASIM_PREDICT": "off"})
 
 
 def get_cell_output(notebook: nbformat.NotebookNode, cell: str) -> str:

@@ -12,7 +12,7 @@ from hasim.tools.runtime.shell_runner import CommandResult, run_line
 
 @cache
 def bare_world(dialect: str = "1.1") -> World:
-    """Two booted servers and a gateway; the time is 2020-05-03 00:00 UTC."""
+    """Return a world with two booted servers and a gateway, at 2020-05-03 00:00 UTC."""
     return build_initial_world(
         {"scenario": "bare", "dialect": dialect, "timezone": "UTC", "start": "2020-05-03T00:00:00+00:00"}
     )
@@ -40,6 +40,6 @@ def in_folder(files: dict[str, str]) -> Simulation:
 
 
 def output(line: str, files: dict[str, str] | None = None) -> tuple[str, int]:
-    """Run a line in such a directory and return its standard output and exit status."""
+    """Run a command line in a directory with the given files and return its standard output and exit status."""
     result = run(in_folder(files or {}), line)
     return result.stdout, result.exit

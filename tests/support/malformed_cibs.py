@@ -54,7 +54,7 @@ def order(number: int, first: str, then: str, more: str = "") -> str:
 
 
 def clone(id: str, inside: str, **meta: str) -> str:
-    """Return a clone with meta-attributes; `_` in their names stands for `-`."""
+    """Return a clone with meta-attributes. Underscores in their names are replaced with hyphens."""
     pairs = "".join(
         f'<nvpair id="{id}-{name}" name="{name.replace("_", "-")}" value="{value}"/>' for name, value in meta.items()
     )
@@ -67,7 +67,7 @@ def group(id: str, *members: str) -> str:
 
 
 def with_history(operations: str, resource: str = "a") -> str:
-    """Return the states of the nodes, with a history of one resource on the first."""
+    """Return the node states, with an operation history for one resource on the first node."""
     history = (
         f'<lrm id="1"><lrm_resources><lrm_resource id="{resource}" class="ocf" provider="pacemaker" type="Dummy">'
         f"{operations}</lrm_resource></lrm_resources></lrm>"

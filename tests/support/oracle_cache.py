@@ -1,11 +1,11 @@
 """A persistent cache of the results of real programs, shared between test runs.
 
-Most of the time of the tests that compare hasim with real programs goes into these, which always say the same. So each
-question is asked once: it is what is typed, its environment, the contents of the files that the program may look at,
-and the state of the installed packages. What the program did to the files is remembered too, and done again.
+Differential tests spend most of their time in the real programs, which are deterministic. The cache key consists of
+the command, its environment, the contents of the files that it may read, and the state of the installed packages.
+Changes that the program makes to the files are stored as well and reapplied on a cache hit.
 
-The memory is a file in pytest's cache folder; `pytest --cache-clear` empties it. What a failed test was told is
-forgotten, so that its next run asks anew: an answer may depend on the date.
+The cache is a file in pytest's cache directory, and `pytest --cache-clear` empties it. The entries used by a failed
+test are evicted, because a result may depend on the date.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any
 
 PACKAGES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/usr/lib/sysimage/rpm/rpmdb.sqlite")
-"""Files that change with every package that is installed."""
+"""Files that change whenever a package is installed."""
 
 
 class OracleCache:

@@ -32,7 +32,7 @@ def cache_queries(folder: str) -> None:
 
 
 def run(words: list[str]) -> dict[str, object]:
-    """Run one command in a process of its own."""
+    """Run a command in a child process."""
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
         child = os.fork()
         if child == 0:
@@ -59,6 +59,6 @@ def run(words: list[str]) -> dict[str, object]:
 
 with tempfile.TemporaryDirectory() as cache:
     cache_queries(cache)
-    gc.freeze()  # a collection in a child would copy every page
+    gc.freeze()  # Garbage collection in a child would copy every page.
     for line in sys.stdin:
         print(json.dumps(run(json.loads(line))), flush=True)

@@ -16,7 +16,7 @@ STARTED = BASE.replace(
     '<op name="monitor" interval="10s" timeout="20s" id="a-monitor-interval-10s"/></operations></primitive>'
     '<primitive id="b" class="ocf" type="Stateful" provider="pacemaker"><operations/></primitive></resources>',
 )
-"""The commands that set up the initial configuration."""
+"""The initial CIB, which has two primitives."""
 _AGENTS = (
     "ocf:pacemaker:Dummy",
     "ocf:pacemaker:Stateful",
@@ -34,7 +34,7 @@ _EXPRESSIONS = (
 
 
 class PcsFuzzer:
-    """Generates one command sequence about existing and missing objects."""
+    """A generator of pcs command sequences that refer to existing and missing objects."""
 
     def __init__(self, seed: int, cib: str = "") -> None:
         self.random = random.Random(seed)
@@ -61,15 +61,15 @@ class PcsFuzzer:
         return self.one(*self.ids)
 
     def primitive(self) -> str:
-        """Return an id that may be a primitive's."""
+        """Choose a primitive ID, which may not exist."""
         return self.one(*self.primitives)
 
     def node(self) -> str:
-        """Return the name of a node, which may be unknown."""
+        """Choose a node name, which may not exist."""
         return self.one(*self.nodes, "node3")
 
     def create(self) -> str:
-        """Return a new resource."""
+        """Generate a command that creates a resource."""
         place = self.one("", "", "--group g", "clone", "promotable", "--disabled", "clone k interleave=true")
         operations = self.one(
             "", "op monitor interval=12s", "op start timeout=90s stop timeout=80", "op monitor interval=5 role=Promoted"
@@ -79,7 +79,7 @@ class PcsFuzzer:
         return f"resource create {self.primitive()} {self.one(*_AGENTS)} {operations} {meta} {place} {options}"
 
     def change(self) -> str:
-        """Return a change of a resource."""
+        """Generate a command that modifies a resource."""
         meta = self.one("priority=1", "target-role=Stopped", "is-managed=false", "priority=")
         action, interval = self.one("monitor", "start", "promote"), self.one("7s", "60s")
         return self.one(
@@ -95,7 +95,7 @@ class PcsFuzzer:
         )  # fmt: skip
 
     def shape(self) -> str:
-        """Groups and clones."""
+        """Generate a command that changes a group or clone."""
         return self.one(
             f"resource group add g {self.primitive()} {self.one('', self.primitive())}",
             f"resource group add g {self.primitive()} --{self.one('before', 'after')} {self.primitive()}",
@@ -107,7 +107,7 @@ class PcsFuzzer:
         )
 
     def constraint(self) -> str:
-        """Return a constraint."""
+        """Generate a constraint command."""
         score = self.one("", "100", "INFINITY")
         known = self.one("l1", "l2", "r1", "cli-ban-a-on-node1", "location-a", "order-a-b-mandatory")
         rule = f"{self.one(*_EXPRESSIONS)} {self.one('and', 'or')} {self.one(*_EXPRESSIONS)}"
@@ -125,7 +125,7 @@ class PcsFuzzer:
         )
 
     def other(self) -> str:
-        """Properties, nodes, defaults, tags, fencing levels."""
+        """Generate a command for properties, nodes, defaults, tags, or fencing levels."""
         return self.one(
             f"property set {self.one('batch-limit=5', 'no-quorum-policy=freeze', 'stonith-enabled=no', 'foo=1')}",
             f"property unset {self.one('batch-limit', 'stonith-enabled')}",
@@ -141,7 +141,7 @@ class PcsFuzzer:
         )
 
     def screen(self) -> str:
-        """Return a command that shows something."""
+        """Generate a read-only command."""
         return self.one(
             "resource",
             "resource config",
@@ -158,7 +158,7 @@ class PcsFuzzer:
         )
 
     def less(self) -> str:
-        """Generate a less common command: ACLs, alerts, tags, bundles, rules of defaults or output formats."""
+        """Generate a less common command for ACLs, alerts, tags, bundles, defaults with rules, or output formats."""
         choose, id, primitive, node = self.one, self.id, self.primitive, self.node
         known = choose(*self.constraints)
         rule = choose("resource ::Dummy", "date gt 2040-01-01", "date lt 2001-01-01 and resource ocf::")
@@ -200,7 +200,7 @@ class PcsFuzzer:
         )
 
     def sequence(self, length: int = 4) -> list[str]:
-        """Return a few commands."""
+        """Generate a sequence of random commands."""
         kinds = [self.create, self.change, self.change, self.shape, self.constraint, self.constraint, self.other]
         lines = [self.random.choice([*kinds, self.screen, self.less, self.less, self.less])() for _ in range(length)]
         return [" ".join(line.split()) for line in lines]

@@ -64,14 +64,14 @@ class PcsOutput:
 
 
 def _normalize(text: str) -> str:
-    """Strip help texts, which are hasim's own, and timestamps."""
+    """Strip timestamps and help text, which hasim words differently."""
     text = re.split(r"\n?^Usage: pcs", text, maxsplit=1, flags=re.M)[0]
     text = re.sub(r"<last_update time=.*/>", "<last_update/>", text)
     return re.sub(r"Last updated: .*", "Last updated: now", text).replace("/cib.xml", "cib.xml").strip("\n")
 
 
 def _need_agents() -> None:
-    """Skip without the resource agents, which pcs asks for their parameters."""
+    """Skip the test if the resource agents, which pcs queries for metadata, are not installed."""
     if not Path("/usr/lib/ocf/resource.d/heartbeat/IPaddr2").exists():
         pytest.skip("the resource agents are absent")
 
@@ -81,7 +81,7 @@ class RealPcs:
 
     def __init__(self, folder: Path) -> None:
         self._program = require_program("pcs")
-        require_program("pacemakerd")  # whose package brings the daemons that describe the cluster's properties
+        require_program("pacemakerd")  # Its package provides the daemons that describe cluster properties.
         _need_agents()
         self.path = folder / "cib.xml"
 
@@ -118,7 +118,7 @@ class RealPcs:
         return json.loads(self._process.stdout.readline())
 
     def close(self) -> None:
-        """End the process."""
+        """Stop the server process."""
         if "_process" in vars(self):
             assert self._process.stdin is not None
             self._process.stdin.close()
@@ -126,7 +126,7 @@ class RealPcs:
 
 
 def run_simulated(files: MemoryFiles, line: str) -> PcsOutput:
-    """Run a command of hasim's on the file `/cib.xml`."""
+    """Run a simulated pcs command on the file `/cib.xml`."""
     out: list[str] = []
     err: list[str] = []
     context = ProgramContext(out.append, err.append, files, NoClusterConnection(), lambda: _NOW, cwd="/")

@@ -16,7 +16,7 @@ from hasim.tools.runtime.shell_runner import run_line
 
 
 def read_failcounts(ax: Axes) -> dict[str, str]:
-    """Read the non-zero final value of each line off the y axis, by ``resource@node``."""
+    """Read the final value of each fail count line from the y axis, keyed by ``resource@node`` and omitting zeros."""
     labels = {label.get_position()[1]: label.get_text() for label in ax.get_yticklabels()}
     lines = [line for line in ax.lines if str(line.get_gid()).startswith("failcount:")]
     heights = {line.get_gid().removeprefix("failcount:"): line.get_ydata()[-1] for line in lines}
@@ -24,8 +24,9 @@ def read_failcounts(ax: Axes) -> dict[str, str]:
 
 
 def query_failcounts(session: Session) -> dict[str, str]:
-    """Run ``crm_failcount`` for each resource on each node; for a node that cannot answer, on a quorate peer."""
-    sim = Simulation(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
+    """Run ``crm_failcount`` for each resource and node, using a quorate peer if the node is unavailable."""
+    # Clear pending events so that the queries do not change the state.
+    sim = Simulation(replace(session.world, agenda=(), dormant={}))
     members = [node for node in sorted(session.nodes) if session.view(node) is not None]
     members.sort(key=lambda node: not session.view(node).quorate)
     counts = {}

@@ -15,7 +15,7 @@ STORIES = ("settled", "failover", "outage", "split", "sixteen", "halfway", "expi
 
 @cache
 def story(name: str) -> Session:
-    """Return a session with an eventful history."""
+    """Return the named sample session."""
     session = Session("tutorial", nodes=[f"node{n}" for n in range(1, 17)] if name == "sixteen" else None)
     if name in ("failover", "outage"):
         for _ in range(3):
@@ -54,12 +54,12 @@ def large() -> Cib:
 
 
 RECORDED = tuple(path.stem for path in support.list_recordings("pacemaker-cts/xml", "*.xml"))[::14]
-"""Some of the recorded configurations."""
+"""A sample of the regression suite's configurations."""
 
 
 @cache
 def recorded(name: str) -> Cib:
-    """Return one of the recorded configurations."""
+    """Return the named configuration from the regression suite."""
     return Cib.parse(support.require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 
 

@@ -1,4 +1,4 @@
-"""A cluster that uses SBD."""
+"""Helpers that create a cluster with SBD."""
 
 from __future__ import annotations
 

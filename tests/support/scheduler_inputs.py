@@ -14,13 +14,13 @@ NOW = 1_700_000_000
 
 
 def nvset(tag: str, id: str, pairs: Mapping[str, object], inner: str = "") -> str:
-    """Return a set of names and values as XML."""
+    """Return the XML for an attribute set."""
     text = "".join(f'<nvpair id="{id}-{name}" name="{name}" value="{value}"/>' for name, value in pairs.items())
     return f'<{tag} id="{id}">{inner}{text}</{tag}>' if pairs or inner else ""
 
 
 def primitive(id: str, inner: str = "", agent: str = "ocf:pacemaker:Dummy", **meta: object) -> str:
-    """Return a primitive; meta-attributes are named with underscores."""
+    """Return the XML for a primitive. Underscores in meta-attribute names are replaced with hyphens."""
     names = agent.split(":")
     provider = f'provider="{names[1]}" ' if len(names) == 3 else ""
     values = {name.replace("_", "-"): value for name, value in meta.items()}
@@ -72,10 +72,11 @@ def cib(
     offline: Sequence[str] = (),
     extra: str = "",
 ) -> Cib:
-    """Return a cluster without fencing, all of whose nodes (but those `offline`) are members.
+    """Return a CIB without fencing in which all nodes not listed in `offline` are members.
 
-    `running`: resource -> node where it was started. `histories`: node -> further ``lrm_resource`` elements.
-    `attributes`: node -> its transient attributes. `extra`: further sections of the configuration.
+    `running` maps resources to the nodes on which they were started. `histories` maps nodes to additional
+    ``lrm_resource`` elements, and `attributes` maps nodes to their transient attributes. `extra` contains additional
+    configuration sections.
     """
     settings = {"stonith-enabled": "false", **(options or {})}
     states = "".join(
@@ -110,7 +111,7 @@ def _state(
 
 
 def placed(document: Cib, now: int = NOW) -> WorkingSet:
-    """Return the working set after everything was placed, with the causes of all scores."""
+    """Assign all resources and return the working set, including the causes of all scores."""
     cluster = unpack_cluster(document, now, explain=True)
     prepare(cluster)
     assign_all(cluster)

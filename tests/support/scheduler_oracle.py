@@ -1,7 +1,7 @@
 """Run the real and the simulated `crm_simulate` and normalize their output.
 
-The real program prints 2.1.5's text and hasim 3.0's, so the labels of score lines are unified and columns, bullets
-and the lines about the date are left out. What stays are four lists: summary, actions, revised status and scores.
+The real program uses the format of 2.1.5 and hasim that of 3.0, so score labels are unified, and alignment, bullets,
+and date lines are removed. The result consists of the status before and after, summary, actions, and scores.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _TITLES = {
 }
 
 _INACTIVE = re.compile(r"promotion score (on none|\(inactive\)):").search
-"""Inactive promotable instances: 2.1.5 prints 0 on none, 3.0 the score that the instance has nowhere."""
+"""A matcher for the scores of inactive promotable instances, which 2.1.5 and 3.0 print differently."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +103,7 @@ def parse(report: str, scores: str) -> SimulateOutput:
 
 
 def _line(line: str) -> str:
-    """Return one line as words. 2.1.5 calls a resource in maintenance unmanaged; nodes in maintenance read alike."""
+    """Normalize whitespace, and label resources in maintenance as unmanaged, as 2.1.5 does."""
     words = " ".join(line.replace("* ", " ", 1).split())
     if words.startswith("Node "):
         return words

@@ -96,10 +96,10 @@ class _CibGenerator:
 
     def _choice(self, node: ET.Element, scope: _Scope, into: Draft, depth: int) -> None:
         options = list(node)
-        if depth > 6:  # let rules within rules come to an end
+        if depth > 6:  # Limit the nesting of rules.
             options = [element for element in options if element.get("name") != "element-rule"] or options
         plain = [element for element in options if not _is_reference(element)]
-        if plain and (self.plain or self.random.random() < 0.9):  # id-ref is rarer than its chance among the branches
+        if plain and (self.plain or self.random.random() < 0.9):  # Choose id-ref less often than the other branches.
             options = plain
         self.write([self.random.choice([element for element in options if _tag(element)])], scope, into, depth)
 
@@ -150,7 +150,7 @@ class _CibGenerator:
             self.counter += 1
             return f"{tag[:4]}{self.counter}"
         if kind == "IDREF":
-            return ""  # chosen at the end
+            return ""  # Resolved after generation.
         if kind == "boolean":
             return self.random.choice(("true", "false", "1", "0"))
         if "nteger" in kind:
@@ -164,7 +164,7 @@ class _CibGenerator:
             self.counter += 1
             return f"node{self.counter}" if name == "uname" else self.random.choice(("node1", "nodeX"))
         if tag == "obj_ref":
-            return ""  # chosen at the end
+            return ""  # Resolved after generation.
         if name == "id":
             self.counter += 1
             return str(self.counter) if tag == "node" else f"{tag[:4]}{self.counter}"

@@ -1,4 +1,4 @@
-"""A file system on a shared disk."""
+"""Helpers that create a file system on a shared disk."""
 
 from __future__ import annotations
 
@@ -10,5 +10,5 @@ FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/m
 
 
 def shared_disk(sim: Simulation) -> None:
-    """Make a file system on the disk that all machines share."""
+    """Create a file system on the shared disk."""
     format_device(sim, sim.nodes[0], "/dev/sdb1", "xfs")

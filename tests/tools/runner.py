@@ -29,7 +29,7 @@ def normalize_output(text: str) -> str:
     return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)
 
 
-@lru_cache(maxsize=16)  # most commands leave the CIB unchanged
+@lru_cache(maxsize=16)  # Most commands leave the CIB unchanged.
 def document(text: str) -> object:
     try:
         return parse_xml(normalize_output(text))
@@ -38,7 +38,7 @@ def document(text: str) -> object:
 
 
 class SimulatedTools:
-    """hasim's programs on the same files, in memory. Without a real folder, the time and host name are fixed."""
+    """The simulated tools, operating on in-memory files. Without a real folder, the time and hostname are fixed."""
 
     def __init__(self, folder: PurePath = HOME) -> None:
         self.clock = (lambda: 1_790_000_000.0) if folder is HOME else time.time

@@ -1,4 +1,4 @@
-"""A CIB file: versions are raised as the CIB manager raises them, and nothing else changes."""
+"""Tests for CIB files, their version numbers, and in-memory files."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ TEXT = (
 )
 
 
-def test_configuration_changes_raise_the_epoch_and_clear_the_updates() -> None:
+def test_configuration_change_bumps_epoch_and_resets_num_updates() -> None:
     old = Cib.parse(TEXT)
     new = old.with_section(Element("resources", {}, (Element("primitive", {"id": "a"}),)))
     assert bump_version(old, new).version == (1, 6, 0)
 
 
-def test_status_changes_raise_only_the_updates() -> None:
+def test_status_change_bumps_only_num_updates() -> None:
     old = Cib.parse(TEXT)
     new = old.with_section(Element("status", {}, (Element("node_state", {"id": "1"}),)))
     assert bump_version(old, new).version == (1, 5, 8)
 
 
-def test_a_version_raised_by_the_change_itself_is_kept() -> None:
+def test_explicit_version_change_is_preserved() -> None:
     old = Cib.parse(TEXT)
     assert bump_version(old, old.with_root_attributes({"admin_epoch": "2"})).version == (2, 5, 7)
 
@@ -38,12 +38,12 @@ def test_equal_content_changes_nothing() -> None:
     assert (file.changed, file.text) == (False, TEXT)
 
 
-def test_there_are_no_daemons_behind_a_file() -> None:
+def test_daemon_query_on_file_raises() -> None:
     with pytest.raises(NotConnectedError):
         CibFile(TEXT).members()
 
 
-def test_files_in_memory_behave_like_files() -> None:
+def test_memory_files_support_basic_operations() -> None:
     files = MemoryFiles({"/etc/hosts": "a"})
     files.append("/etc/hosts", "b")
     files.write("/root/x", "")
@@ -53,7 +53,7 @@ def test_files_in_memory_behave_like_files() -> None:
         files.read("/root/x")
 
 
-def test_calendar_times_pad_the_day_with_a_blank() -> None:
+def test_format_ctime_pads_day_with_space() -> None:
     from datetime import UTC
 
     assert format_ctime(1_588_498_631.9, UTC) == "Sun May  3 09:37:11 2020"

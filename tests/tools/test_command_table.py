@@ -1,4 +1,4 @@
-"""The definition of each tool lists every option of the real tool."""
+"""Tests that each tool definition lists every option of the real tool."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support import require_program
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", [spec.name for spec in list_tools() if spec.parser_style is not ParserStyle.SCRIPT])
-def test_every_option_of_the_real_tool_is_known(name: str) -> None:
+def test_every_real_option_is_defined(name: str) -> None:
     """Every option in the real tool's help is either supported or explicitly unsupported."""
     word = "--help" if name in ("cibadmin", "crm_shadow") else "--help-all"
     done = subprocess.run([require_program(name), word], capture_output=True, text=True, check=False)
@@ -26,4 +26,4 @@ def test_every_option_of_the_real_tool_is_known(name: str) -> None:
 
 
 _PROSE = {"force-"}
-"""Words that begin a line of the help's sentences."""
+"""Words in the help text that only look like options."""

@@ -1,4 +1,4 @@
-"""Tab completion, which is a pure function of the line and the node."""
+"""Tests for tab completion of commands, options, and arguments."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def scene() -> NodeCompletionSource:
 
 
 def texts(line: str, scene: NodeCompletionSource) -> list[str]:
-    """Return the completions at the position of the broken bar."""
+    """Return the completions at the cursor, which ``¦`` marks."""
     cursor = line.index("¦")
     return [completion.text for completion in complete(line.replace("¦", ""), cursor, scene)[1]]
 
@@ -39,11 +39,11 @@ def texts(line: str, scene: NodeCompletionSource) -> list[str]:
         ("nosuch wo¦", []),
     ],
 )
-def test_candidates(line: str, expected: list[str], scene: NodeCompletionSource) -> None:
+def test_completion_returns_expected_candidates(line: str, expected: list[str], scene: NodeCompletionSource) -> None:
     assert texts(line, scene) == expected
 
 
-def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: NodeCompletionSource) -> None:
+def test_supported_options_are_offered_with_help(scene: NodeCompletionSource) -> None:
     for spec in list_tools():
         offered = {
             candidate.text: candidate.help for candidate in complete(f"{spec.name} -", len(spec.name) + 2, scene)[1]
@@ -54,7 +54,7 @@ def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: NodeCo
         assert all(offered.values()), spec.name
 
 
-def test_no_two_options_of_a_tool_share_a_spelling() -> None:
+def test_option_spellings_are_unique_per_tool() -> None:
     for spec in list_tools():
         shorts = [option.short for option in spec.options if option.short]
         longs = [long for option in spec.options for long in option.spellings]
@@ -62,13 +62,13 @@ def test_no_two_options_of_a_tool_share_a_spelling() -> None:
         assert len(longs) == len(set(longs)), spec.name
 
 
-def test_a_node_that_is_off_offers_nothing() -> None:
+def test_powered_off_node_has_no_completions() -> None:
     session = Session("tutorial")
     session.fault("power-off", node="node1")
     assert complete("crm_", 4, NodeCompletionSource(session.world, "node1"))[1] == []
 
 
-def test_help(scene: NodeCompletionSource) -> None:
+def test_help_describes_word_at_cursor(scene: NodeCompletionSource) -> None:
     crm_mon = get_tool("crm_mon")
     assert crm_mon is not None
     assert get_help_at("crm_mon -1", 3, scene) == crm_mon.usage

@@ -1,4 +1,4 @@
-"""Equivalent commands produce the intended change, in both the simulated and the real tools."""
+"""Tests that equivalent commands make the intended change in both the simulated and the real tools."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ OURS = tuple(CommandLanguage)
 
 
 def _needs_a_live_cluster(line: str) -> bool:
-    """crm asks the network whether a node is there, which nothing answers for where there is only a file."""
+    """Return whether crm checks over the network that the node exists, which fails on a CIB file."""
     return line.startswith(("crm node standby", "crm node online"))
 
 
@@ -58,7 +58,7 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
 
 
 @pytest.mark.parametrize("seed", generate_seeds(200))
-def test_commands_make_the_change_in_hasim(seed: int) -> None:
+def test_translated_commands_apply_change_in_simulated_tools(seed: int) -> None:
     after = drawn_change(seed)
     commands = translate_change(BASE, after)
     for language in OURS:
@@ -69,7 +69,7 @@ def test_commands_make_the_change_in_hasim(seed: int) -> None:
 
 @pytest.mark.parametrize("dialect", [Dialect.V1_1, Dialect.V3_0])
 @pytest.mark.parametrize("seed", generate_seeds(60))
-def test_pcs_commands_follow_the_release(seed: int, dialect: Dialect) -> None:
+def test_pcs_commands_use_syntax_of_release(seed: int, dialect: Dialect) -> None:
     after = drawn_change(seed)
     lines = [command.line for command in translate_change(BASE, after, dialect)[CommandLanguage.PCS]]
     assert is_equivalent_config(played(BASE, lines, dialect), after), lines
@@ -84,14 +84,14 @@ def test_pcs_commands_follow_the_release(seed: int, dialect: Dialect) -> None:
         ("crm_resource --wait", []),
     ],
 )
-def test_runtime_commands_follow_the_release(line: str, expected: list[str]) -> None:
+def test_runtime_commands_use_syntax_of_release(line: str, expected: list[str]) -> None:
     assert [command.line for command in translate_runtime_command(line, Dialect.V1_1)[CommandLanguage.PCS]] == expected
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("language", CommandLanguage)
 @pytest.mark.parametrize("seed", generate_seeds(12, first=200))
-def test_commands_make_the_change_in_the_real_tools(language: CommandLanguage, seed: int, tmp_path: Path) -> None:
+def test_translated_commands_apply_change_in_real_tools(language: CommandLanguage, seed: int, tmp_path: Path) -> None:
     for program in {"crm": ("crm", "cibadmin"), "pcs": ("pcs", "cibadmin"), "low-level": ("cibadmin",)}[language]:
         require_program(program)
     after = drawn_change(seed)
@@ -161,12 +161,12 @@ def test_every_runtime_command_exists(program: str) -> None:
 @pytest.mark.parametrize(
     "line", ["", "ls", "crm resource", "crm_resource --nonsense", "echo 'open", "crm resource stop a"]
 )
-def test_other_lines_are_not_known(line: str) -> None:
+def test_unknown_runtime_command_has_no_translation(line: str) -> None:
     assert translate_runtime_command(line) == {}
 
 
-def test_a_language_without_a_verb_says_so() -> None:
-    """crm cannot take a single property away: the low-level tool stands in, and is marked."""
+def test_missing_command_falls_back_to_low_level_tool() -> None:
+    """crm cannot delete a single property, so crm_attribute is used and marked as non-native."""
     pair = next(element for element in BASE.crm_config.walk() if element.get("name") == "no-quorum-policy")
     commands = translate_change(BASE, BASE.edit(pair, None))
     assert [(command.line, command.native) for command in commands[CommandLanguage.CRM]] == [

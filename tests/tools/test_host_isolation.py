@@ -1,4 +1,4 @@
-"""No learner input reaches the host: the session and lower layers use no process, socket or real file."""
+"""Tests that the session and lower layers use no host processes, sockets, or files."""
 
 from __future__ import annotations
 
@@ -53,8 +53,7 @@ def find_host_access(path: Path) -> list[str]:
     return violations
 
 
-def test_no_module_can_reach_the_host() -> None:
-    """No module at or below the session imports what reaches the host, nor calls what would."""
+def test_isolated_modules_have_no_host_access() -> None:
     assert {path: violations for path in list_isolated_modules() if (violations := find_host_access(path))} == {}
 
 
@@ -115,15 +114,15 @@ print(seen)
 """
 
 
-def test_a_session_touches_nothing_of_the_host() -> None:
-    """Audit events show no file access (except imports), process or socket while all kinds of programs run."""
+def test_session_triggers_no_host_audit_events() -> None:
+    """Apart from imports, no file, process, or socket is used while a wide range of programs runs."""
     done = subprocess.run([sys.executable, "-X", "utf8", "-c", SCRIPT], capture_output=True, text=True, timeout=300)
     assert (0, "[]\n") == (done.returncode, done.stdout), done.stderr[-2000:]
     assert not Path("/tmp/hasim-escaped").exists()
 
 
 def test_isolation_checks_detect_violations(tmp_path: Path) -> None:
-    """A module that imports os and opens a file is found, and so is a program that really opens one."""
+    """The static check and the audit hook must each detect a deliberate violation."""
     path = tmp_path / "bad.py"
     path.write_text("import os\nfrom subprocess import run\nopen('x')\n")
     assert ["os", "subprocess", "open"] == find_host_access(path)

@@ -1,4 +1,4 @@
-"""No option is silently ignored: each has an effect, is documented as having none, or is rejected."""
+"""Tests that each option has an effect, is documented as having none, or is rejected."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ FILES = {
     ".hidden": "hidden\n",
 }
 PREPARE = "cd /root/work; ln -s a.txt link; chmod 600 a.txt; sleep 100; touch b.txt"
-"""Set-up commands that make the effects of options observable."""
+"""Setup commands that make the effects of options observable."""
 
 
 @cache
@@ -58,8 +58,8 @@ def world() -> World:
 def outcome(line: str) -> object:
     """Return a line's output and exit status, and the later state of the machines except for their shells.
 
-    A line that begins with ``bare:`` is typed on a server without any cluster software, and one that begins
-    with ``tty:`` on a terminal. The name of an OS profile in place of ``bare`` selects such a server with that profile.
+    A line with the prefix ``bare:`` runs on a server without cluster software, and a line with ``tty:`` runs on a
+    terminal. The name of an OS profile as the prefix selects a bare server with that profile.
     """
     prefix, _, rest = line.partition(":")
     if prefix in PROFILES:
@@ -79,7 +79,7 @@ def outcome(line: str) -> object:
 
 
 A_WHILE = 20_000
-"""Milliseconds that suffice for a machine to boot."""
+"""The time that a machine needs to boot, in milliseconds."""
 
 
 @cache
@@ -171,16 +171,16 @@ PREPARED = frozenset(
         *("pg_ctl", "psql", "showmount", "virsh", "wipefs", "iscsiadm", "nc"),
     }
 )
-"""Programs that need a disk, a server or a virtual machine: `tests/data/guides` and their own tests play them."""
+"""Programs that need a disk, server, or virtual machine. `tests/data/guides` and dedicated tests cover them."""
 CASES = [(spec, option) for spec in list_option_summaries() if spec.program not in PREPARED for option in spec.options]
 
 
 @pytest.mark.parametrize(("spec", "option"), CASES, ids=[f"{spec.program} {option}" for spec, option in CASES])
-def test_an_option_has_an_effect(spec: OptionSummary, option: str) -> None:
+def test_option_has_effect(spec: OptionSummary, option: str) -> None:
     assert has_effect(spec, option)
 
 
-def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
+def test_pcs_reads_every_accepted_option() -> None:
     assert find_unread_pcs_options() <= set(PCS_IDLE)
 
 
@@ -206,7 +206,7 @@ def test_unsupported_features_are_rejected(line: str) -> None:
     assert "not simulated by hasim" in result.stderr
 
 
-def test_journalctl_time_range() -> None:
+def test_journalctl_filters_by_time_range() -> None:
     """--since and --until accept the common time formats."""
     sim = Simulation(world())
     full = run_line(sim, "node1", "journalctl").stdout.splitlines()
@@ -220,7 +220,7 @@ def test_journalctl_time_range() -> None:
     assert run_line(sim, "node1", "journalctl -S 'last week'").stderr == "Failed to parse timestamp: last week\n"
 
 
-def test_timeout_does_not_pretend_to_have_ended_a_command() -> None:
+def test_expiring_timeout_is_reported_as_unsupported() -> None:
     sim = Simulation(world())
     assert run_line(sim, "node1", "timeout 5 sleep 2").exit == 0
     assert run_line(sim, "node1", "timeout 5 sleep 8").exit == 3

@@ -1,4 +1,4 @@
-"""Command lines are parsed as getopt and GLib parse them."""
+"""Tests that command lines are parsed as getopt and GLib parse them."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ OPTIONS = (
         (["-"], [], ["-"]),
     ],
 )
-def test_words_become_options_in_order(words: list[str], given: list[tuple[str, str | None]], rest: list[str]) -> None:
+def test_options_are_parsed_in_order(words: list[str], given: list[tuple[str, str | None]], rest: list[str]) -> None:
     parsed = parse_args(OPTIONS, words)
     assert (parsed.given, parsed.words) == (given, rest)
 
 
 @pytest.mark.parametrize("words", [["-Z"], ["--nosuch"], ["-n"], ["--name"], ["--al"]])
-def test_invalid_options_are_errors(words: list[str]) -> None:
+def test_invalid_option_raises(words: list[str]) -> None:
     with pytest.raises(UsageError):
         parse_args(OPTIONS, words)
 
@@ -54,13 +54,13 @@ def test_getopt_accepts_unique_prefixes() -> None:
         (["--name"], "Missing argument for --name", "option '--name' requires an argument"),
     ],
 )
-def test_error_messages_per_parser_style(words: list[str], glib: str, getopt: str) -> None:
+def test_error_message_depends_on_parser_style(words: list[str], glib: str, getopt: str) -> None:
     with pytest.raises(OptionError) as error:
         parse_args(OPTIONS, words)
     assert (glib, getopt) == (str(error.value), error.value.getopt)
 
 
-def test_getopt_refuses_a_value_that_is_not_wanted() -> None:
+def test_getopt_rejects_value_for_flag() -> None:
     """getopt names the whole option in its error, whereas GLib ignores the value."""
     assert parse_args(OPTIONS, ["--all=x"]).given == [("all", None)]
     with pytest.raises(OptionError) as error:

@@ -1,4 +1,4 @@
-"""Every option and subcommand of the real cluster tools is either simulated or reported as not simulated."""
+"""Tests that every option and subcommand of the real tools is simulated or reported as not simulated."""
 
 from __future__ import annotations
 
@@ -134,5 +134,5 @@ def test_real_pcs_commands_and_their_options_are_recognized() -> None:
         ("2.1", "crm_mon --mail-to root", 64),
     ],
 )
-def test_exit_status_depends_on_the_real_release(dialect: str, line: str, status: int) -> None:
+def test_exit_status_depends_on_release(dialect: str, line: str, status: int) -> None:
     assert run(line, dialect).exit == status

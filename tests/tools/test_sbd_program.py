@@ -1,4 +1,4 @@
-"""The simulated sbd matches the real one, with regular files as disks.
+"""Tests that the simulated sbd matches the real one, with regular files as disks.
 
 The real program only runs the commands in `HARMLESS`, because the others could reset the machine.
 """
@@ -75,7 +75,7 @@ def plain(text: str) -> str:
 
 
 @pytest.mark.differential
-def test_the_disks_are_used_as_the_real_program_does(tmp_path: Path) -> None:
+def test_disk_commands_match_real_sbd(tmp_path: Path) -> None:
     if REAL is None or COMPILER is None:
         pytest.skip("needs the real sbd and a C compiler")
     source, library = tmp_path / "sectors.c", tmp_path / "sectors.so"

@@ -1,4 +1,4 @@
-"""The cluster view holds both the real state and each node's report of it."""
+"""Tests for the cluster view, which combines the actual state with each node's reported status."""
 
 import pytest
 
@@ -22,7 +22,7 @@ def session(start: Session) -> Session:
     return start.fork("test")
 
 
-def test_a_settled_cluster(session: Session) -> None:
+def test_view_of_settled_cluster_lists_nodes_and_resources(session: Session) -> None:
     view = build_cluster_view(session)
     assert [(node.name, node.state, node.quorate) for node in view.nodes] == [
         ("node1", "online", True),
@@ -39,7 +39,7 @@ def test_a_settled_cluster(session: Session) -> None:
     assert not view.cut
 
 
-def test_world_and_session_give_the_same_view(session: Session) -> None:
+def test_world_and_session_give_same_view(session: Session) -> None:
     assert build_cluster_view(session.world) == build_cluster_view(session)
 
 
@@ -58,7 +58,7 @@ def test_each_partition_reports_its_own_nodes(session: Session) -> None:
     assert view.cut == frozenset({frozenset(("node1", "node2"))})
 
 
-def test_a_machine_without_power_is_off_however_others_see_it(session: Session) -> None:
+def test_powered_off_node_is_shown_as_off(session: Session) -> None:
     session.fault("power-off", node="node2")
     session.settle()
     view = build_cluster_view(session)
@@ -66,12 +66,12 @@ def test_a_machine_without_power_is_off_however_others_see_it(session: Session) 
     assert view.cut == frozenset()
 
 
-def test_a_lost_gateway_is_seen(session: Session) -> None:
+def test_unreachable_gateway_is_reported(session: Session) -> None:
     session.fault("unreachable", node="node1", host="192.168.0.1")
     assert build_cluster_view(session).unreachable == [("node1", "192.168.0.1")]
 
 
-def test_another_host_is_shown_when_it_matters(start: Session) -> None:
+def test_other_host_is_shown_only_if_down_or_pinged(start: Session) -> None:
     session = start.fork("hosts")
     other = min(session.world.network.hosts - {"192.168.0.1"})
     assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1",)
@@ -84,7 +84,7 @@ def test_another_host_is_shown_when_it_matters(start: Session) -> None:
     assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1", other)
 
 
-def test_client_result(start: Session) -> None:
+def test_view_includes_client_result(start: Session) -> None:
     session = start.fork("client")
     session.wait(2)
     client = build_cluster_view(session).client
@@ -116,7 +116,7 @@ def test_stopping_resource_is_pending_not_dead() -> None:
     assert all(not resource.dead & resource.pending.keys() for resource in resources.values())
 
 
-def test_unmanaged_resource(session: Session) -> None:
+def test_unmanaged_resource_is_marked(session: Session) -> None:
     session.run("node1", "crm resource unmanage httpd")
     session.settle()
     resources = {resource.id: resource for resource in build_cluster_view(session).resources}
@@ -125,7 +125,7 @@ def test_unmanaged_resource(session: Session) -> None:
 
 
 @pytest.mark.conformance
-def test_a_bare_configuration_shows_remote_nodes_and_failures() -> None:
+def test_view_of_cib_shows_guest_nodes_and_failures() -> None:
     view = build_cluster_view(recorded("whitebox-fail1"))
     assert {node.name: node.kind for node in view.nodes if node.kind} == {"lxc1": "guest", "lxc2": "guest"}
     failed = {resource.id: resource.failed for resource in view.resources if resource.failed}
@@ -147,7 +147,7 @@ def test_graph_edges_and_alt_text_match_running(name: str) -> None:
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
-def test_every_active_resource_of_a_configuration_is_in_the_sentence(case: str) -> None:
+def test_description_mentions_every_active_resource(case: str) -> None:
     cib = recorded(case)
     if not is_supported(cib):
         pytest.skip("not applicable: the configuration is not supported")
@@ -189,12 +189,12 @@ def test_thresholds_follow_parents_templates_rules_and_defaults() -> None:
     assert thresholds == {"vip": 2, "httpd": 5, "ping": 3, "free": None, "derived": 7, "expired": 3}
 
 
-def test_group_ban_applies_to_its_members() -> None:
+def test_group_ban_applies_to_members() -> None:
     bans = {each.id: each.banned for each in build_cluster_view(Cib.parse(CIB)).resources if each.banned}
     assert bans == {name: {"node2": "cli-ban-web-on-node2"} for name in ("vip", "httpd")}
 
 
-def test_services_outlive_the_cluster_software(session: Session) -> None:
+def test_services_are_untracked_after_corosync_crash(session: Session) -> None:
     for node in ("node2", "node1"):
         session.run(node, "pkill -9 corosync")
     view = build_cluster_view(session)
@@ -203,7 +203,7 @@ def test_services_outlive_the_cluster_software(session: Session) -> None:
     assert "httpd runs on node1" in describe_placement(view, "en")
 
 
-def test_cloned_address_is_not_a_duplicate(session: Session) -> None:
+def test_cloned_address_is_not_marked_duplicate(session: Session) -> None:
     session.run("node1", "crm configure primitive shared IPaddr2 params ip=192.168.0.210")
     session.run("node1", "crm configure clone all shared")
     session.settle()

@@ -1,4 +1,4 @@
-"""Partitions and broken links agree with the network."""
+"""Tests that partitions and broken links agree with the network."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def format_three_nodes(*cuts: tuple[str, str]) -> str:
     return format_connectivity(build_cluster_view(session.world))
 
 
-def test_partitions_of_three_nodes() -> None:
+def test_three_node_partitions_are_formatted() -> None:
     assert format_three_nodes() == "[node1 – node2 – node3]"
     assert format_three_nodes(("node1", "node3"), ("node2", "node3")) == "[node1 – node2] ✂ [node3]"
     assert format_three_nodes(("node1", "node2"), ("node2", "node3")) == "[node1 – node3] ✂ [node2]"

@@ -1,4 +1,4 @@
-"""The constraint graph contains every constraint that the scheduler reads."""
+"""Tests that the constraint graph contains every constraint that the scheduler reads."""
 
 from itertools import product
 
@@ -12,7 +12,7 @@ from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
 from tests.support.sample_sessions import RECORDED
 
 
-def test_all_constraint_kinds() -> None:
+def test_graph_includes_all_constraint_kinds() -> None:
     graph = build_constraint_graph(Cib.parse(ALL_CONSTRAINT_KINDS))
     configured = [edge for edge in graph.edges(data=True) if not edge[2]["implicit"]]
     assert sorted((d["id"], d["kind"], a, b, d.get("score")) for a, b, d in configured) == [
@@ -38,14 +38,14 @@ def test_equal_names_of_different_kinds_stay_distinct() -> None:
     assert {("a", "node:a"), ("k", "ticket:a")} <= set(graph.edges())
 
 
-def test_order_set_options() -> None:
+def test_order_set_options_are_copied_to_edges() -> None:
     text = ALL_CONSTRAINT_KINDS.replace('id="s1"', 'id="s1" sequential="false" require-all="false" action="promote"')
     edges = build_constraint_graph(Cib.parse(text)).edges(data=True)
     actual = {(a, b, d["first_action"], d["then_action"], d["require_all"]) for a, b, d in edges if d["id"] == "sets"}
     assert actual == {(a, b, "promote", "start", False) for a, b in product("ab", "gk")}
 
 
-def test_rule_gets_an_edge_when_it_matches() -> None:
+def test_rule_has_edge_only_when_it_matches() -> None:
     session = Session("tutorial")
     assert list(session.constraint_graph().edges(data="kind")) == [
         ("vip", "httpd", "order"),

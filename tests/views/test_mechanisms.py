@@ -1,4 +1,4 @@
-"""The diagram shows the mechanisms that a cluster has, and its countdowns agree with the simulation."""
+"""Tests that the diagram shows a cluster's mechanisms and that its countdowns match the simulation."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def test_healthy_pair_shows_no_mechanisms() -> None:
     assert [(item["group"], bool(item["clone"])) for item in resources] == [("web", False), ("web", False), ("", True)]
 
 
-def test_monitor_countdown_ends_when_the_failure_is_noticed() -> None:
+def test_monitor_countdown_ends_when_failure_is_detected() -> None:
     session = Session("tutorial")
     session.wait(123)
     dormant = session.world.time + read(session).monitors["httpd", "node1"].left
@@ -60,7 +60,7 @@ def test_monitor_countdown_ends_when_the_failure_is_noticed() -> None:
     assert 0 <= find_time(session, records.FailCountRecord) - dormant < 500
 
 
-def test_token_timeout_precedes_the_new_membership() -> None:
+def test_token_timeout_precedes_new_membership() -> None:
     session = start("property stonith-enabled=false", nodes=THREE)
     session.fault("power-off", node="node3")
     token = read(session).membership["node1"]
@@ -75,7 +75,7 @@ def test_token_timeout_precedes_the_new_membership() -> None:
     assert not list_facts(session, "node3")
 
 
-def test_votes_of_each_partition() -> None:
+def test_votes_are_shown_per_partition() -> None:
     session = start("property stonith-enabled=false", nodes=THREE)
     session.fault("unplug", node="node3")
     session.settle()
@@ -86,7 +86,7 @@ def test_votes_of_each_partition() -> None:
     assert not frame["warning"]
 
 
-def test_one_of_two_links_does_not_split_the_cluster() -> None:
+def test_losing_one_of_two_links_does_not_split_cluster() -> None:
     session = start("property stonith-enabled=false", links=2)
     session.fault("cut", between=["node1", "node2"])
     session.settle()
@@ -98,7 +98,7 @@ def test_one_of_two_links_does_not_split_the_cluster() -> None:
     assert "stonith-enabled=false" in draw(session)["warning"]
 
 
-def test_fencing_is_shown_from_its_delay_until_the_target_rejoins() -> None:
+def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session = start(f"property stonith-enabled=true\nprimitive switch {SWITCH} pcmk_delay_base=20s")
     session.fault("power-off", node="node2")
     session.wait(10)
@@ -121,7 +121,7 @@ def test_fencing_is_shown_from_its_delay_until_the_target_rejoins() -> None:
 
 
 @pytest.mark.parametrize(("fault", "reason"), [("unplug", "quorum"), ("freeze", "killed")])
-def test_watchdog_countdown_ends_at_the_reset(fault: str, reason: str) -> None:
+def test_watchdog_countdown_ends_at_reset(fault: str, reason: str) -> None:
     session = start("property stonith-enabled=true", nodes=THREE)
     for line in (
         "modprobe softdog; systemctl enable sbd; systemctl stop pacemaker corosync",
@@ -148,7 +148,7 @@ def test_watchdog_countdown_ends_at_the_reset(fault: str, reason: str) -> None:
     assert predictions == pytest.approx([find_time(session, records.WatchdogRecord)] * len(predictions), abs=1000)
 
 
-def test_shared_disk_mounted_twice_or_lost() -> None:
+def test_double_mount_and_lost_disk_are_shown() -> None:
     session = Session("two-servers")
     session.run("node1", "mkfs.xfs /dev/sdb1; mkdir /data; mount /dev/sdb1 /data")
     assert draw(session)["devices"][-1]["wires"] == {"node1": "mounted", "node2": ""}
@@ -158,7 +158,7 @@ def test_shared_disk_mounted_twice_or_lost() -> None:
     assert list_facts(session, "node2") == ["/data mounted (xfs)", "no path to /dev/sdb"]
 
 
-def test_drbd_state() -> None:
+def test_drbd_state_is_shown() -> None:
     session = Session("two-servers")
     for node in session.nodes:
         session.run(node, "yum install -y drbd-utils")
@@ -170,7 +170,7 @@ def test_drbd_state() -> None:
     assert "DRBD r0: Primary, UpToDate, Connecting" in list_facts(session, "node1")
 
 
-def test_scores_and_constraints_of_a_resource() -> None:
+def test_overlay_shows_scores_and_constraints() -> None:
     lines = ["property stonith-enabled=false", f"primitive db {DUMMY}", f"primitive app {DUMMY}"]
     lines += ["location home db 100: node2", "colocation together inf: app db", "order first Mandatory: db app"]
     world = start("\n".join(lines)).world

@@ -1,4 +1,4 @@
-"""All renderers take their colors from the palette."""
+"""Tests that all renderers take their colors from the palette."""
 
 import re
 from pathlib import Path

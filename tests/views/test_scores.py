@@ -1,4 +1,4 @@
-"""The score matrix agrees with the scheduler and with explanations."""
+"""Tests that the score matrix agrees with the scheduler and with explanations."""
 
 import pytest
 
@@ -10,7 +10,7 @@ from tests.support.sample_sessions import RECORDED, story
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
-def test_scores_are_final(case: str) -> None:
+def test_matrix_contains_final_scores(case: str) -> None:
     cib, decision = load_case(case)
     matrix = build_score_matrix(cib)
     assert matrix is not None

@@ -1,4 +1,4 @@
-"""Selection, action states and simplification of transition graphs."""
+"""Tests for the selection, action states, and simplification of transition graphs."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_running_transition_shows_progress() -> None:
     assert read_states(story("halfway").transition_graph(graph.graph["number"])) == states
 
 
-def test_actions_after_a_failure_are_skipped() -> None:
+def test_actions_after_failure_are_skipped() -> None:
     session = Session("tutorial")
     session.run("node2", "rm /etc/httpd/conf/httpd.conf")
     session.run("node1", "crm node standby node1")
@@ -72,13 +72,13 @@ def test_actions_after_a_failure_are_skipped() -> None:
     ]
 
 
-def test_transition_of_a_lost_dc_is_not_reported_as_completed() -> None:
+def test_transition_of_lost_dc_is_unconfirmed() -> None:
     session = story("halfway").fork("outage")
     for node in session.nodes:
         session.fault("power-off", node=node)
     assert read_states(session.transition_graph())["vip_start_0"] == "unconfirmed"
 
 
-def test_unknown_number_lists_the_available_ones() -> None:
+def test_unknown_transition_error_lists_available_numbers() -> None:
     with pytest.raises(ValueError, match=r"Transition 99 .* 5, 4, 3"):
         story("failover").transition_graph(99)

@@ -1,6 +1,7 @@
-"""Actions of the real resource agents that can be run anywhere: parameters are missing, or the machine lacks something.
+"""Resource agent actions that are safe to run on any host because a parameter or program is missing.
 
-The real agents are those of Debian's package resource-agents. The simulated machine is made to lack the same programs.
+The real agents come from Debian's resource-agents package. Programs that the host lacks are also removed from the
+simulated machine.
 """
 
 from __future__ import annotations
@@ -31,13 +32,13 @@ PROGRAMS = (
     "fuser",
     "modprobe",
 )
-"""Programs that the agents ask for; what the real machine lacks is taken from the simulated one."""
+"""Programs that the agents require. Any that the host lacks are removed from the simulated machine."""
 UNITS = ("nfs-server.service", "rpc-statd.service")
 
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """One action of an agent with some parameters; ``every`` is the interval in seconds, 0 for a probe."""
+    """An agent action and its parameters. ``every`` is the interval in seconds, or 0 for a probe."""
 
     agent: str
     operation: str
@@ -74,7 +75,7 @@ CASES = [
 
 
 def real(case: Case) -> int:
-    """The exit status of the real agent."""
+    """Run the real agent and return its exit status."""
     environment = {f"OCF_RESKEY_{name}": value for name, _, value in map(_pair, case.parameters.split())}
     meta = {"OCF_RESKEY_CRM_meta_interval": str(case.every * 1000), "OCF_RESKEY_CRM_meta_timeout": str(TIMEOUT)}
     own = {"OCF_ROOT": str(ROOT), "OCF_RESOURCE_INSTANCE": "x", "OCF_RESOURCE_TYPE": case.agent, "HA_LOGTAG": "x"}
@@ -95,7 +96,7 @@ def _pair(text: str) -> tuple[str, str, str]:
 
 @cache
 def _poor_world() -> World:
-    """A cluster whose machines lack what this one lacks."""
+    """Return a cluster in which node1 lacks the same programs and units as the host."""
     sim = Simulation(servers())
     machine = sim.machines["node1"]
     for program in PROGRAMS:
@@ -111,7 +112,7 @@ def _poor_world() -> World:
 
 
 def simulated(case: Case) -> int:
-    """The exit status of the simulated agent."""
+    """Run the simulated agent and return its exit status."""
     parameters = {name: value for name, _, value in map(_pair, case.parameters.split())}
     request = OperationRequest(
         "x", "ocf", "heartbeat", case.agent, case.operation, case.every * 1000, TIMEOUT, "", 0, parameters

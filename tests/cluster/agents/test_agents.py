@@ -1,4 +1,4 @@
-"""Resource agents: start, monitor and stop obey the OCF rules, and each agent's own."""
+"""Tests for the start, monitor, and stop actions of resource agents."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
         "systemd:httpd",
     ],
 )
-def test_a_resource_is_started_kept_and_stopped(agent: str) -> None:
+def test_resource_starts_and_stops_without_failures(agent: str) -> None:
     world = after(servers(), commit(f"{BASE}primitive r {agent} op monitor interval=10s"))
     assert find_running(world) == {"r": ["node1"]}
     assert read_statuses(world)["node1"].resources == {"r": {"node1": "Started"}}
@@ -34,7 +34,7 @@ def test_a_resource_is_started_kept_and_stopped(agent: str) -> None:
     assert read_statuses(world)["node1"].failcounts == {}
 
 
-def test_a_deleted_state_file_is_a_crash() -> None:
+def test_deleted_state_file_counts_as_failure() -> None:
     world = after(servers(), commit(f"{BASE}primitive d ocf:pacemaker:Dummy op monitor interval=10s"))
 
     def crash(sim: Simulation) -> None:
@@ -45,15 +45,15 @@ def test_a_deleted_state_file_is_a_crash() -> None:
     assert find_running(world) == {"d": ["node1"]}
 
 
-def test_a_failing_start_bans_the_node_at_once() -> None:
+def test_start_failure_bans_node_immediately() -> None:
     text = f"{BASE}primitive d ocf:pacemaker:Dummy params fail_start_on=node1 op monitor interval=10s"
     world = after(servers(), commit(text))
     assert read_statuses(world)["node1"].failcounts == {"d": {"node1": 1_000_000}}
     assert find_running(world) == {"d": ["node2"]}
 
 
-def test_a_stop_that_times_out_has_stopped_nothing() -> None:
-    """Dummy sleeps before it looks, and looks before it removes its file, as the real agent does."""
+def test_stop_timeout_leaves_resource_running() -> None:
+    """Like the real agent, Dummy sleeps in its status check, which runs before it removes the state file."""
     operations = "op start timeout=30s interval=0 op stop timeout=10s interval=0 op monitor interval=30s timeout=30s"
     text = f"{BASE}primitive d ocf:pacemaker:Dummy params op_sleep=15 {operations}"
     world = after(servers(), commit(text))
@@ -63,13 +63,13 @@ def test_a_stop_that_times_out_has_stopped_nothing() -> None:
     assert find_running(world) == {"d": where}
 
 
-def test_without_its_parameter_an_address_starts_nowhere() -> None:
+def test_ipaddr2_without_ip_parameter_stays_stopped() -> None:
     """ERR_CONFIGURED is fatal: no other node is tried."""
     world = after(servers(), commit(f"{BASE}primitive v ocf:heartbeat:IPaddr2 op monitor interval=10s"))
     assert find_running(world) == {"v": []}
 
 
-def test_promotion_follows_the_scores() -> None:
+def test_promotable_clone_fails_over() -> None:
     operations = "op monitor interval=10s role=Master op monitor interval=11s role=Slave"
     text = f"{BASE}primitive s ocf:pacemaker:Stateful {operations}\n"
     world = after(servers(), commit(text + "clone c s meta promotable=true"))
@@ -80,7 +80,7 @@ def test_promotion_follows_the_scores() -> None:
     assert list(next(iter(read_statuses(world).values())).resources["s"].values()) == ["Promoted"]
 
 
-def test_the_gateway_lost_on_one_node_moves_the_group_after_the_dampening() -> None:
+def test_gateway_loss_on_one_node_moves_group_after_dampening() -> None:
     world = after(tutorial(), fault("unreachable", node="node1", host="192.168.0.1"))
     lost = next(r.time for r in world.records if r.kind == "attribute") / 1000
     assert 5 + 2 <= lost <= 10 + 4.2 + 5
@@ -91,8 +91,8 @@ def test_the_gateway_lost_on_one_node_moves_the_group_after_the_dampening() -> N
     assert find_running(world)["vip"] == ["node2"]
 
 
-def test_the_gateway_lost_for_both_stops_the_group_without_a_move() -> None:
-    """Dampening lets both values arrive before they are judged."""
+def test_gateway_loss_on_all_nodes_stops_group_without_moving() -> None:
+    """Dampening delays the write until both nodes have updated the attribute."""
     world = after(tutorial(), fault("host-down", host="192.168.0.1"))
     assert find_running(world)["vip"] == []
     assert not [r for r in world.records if r.kind == "operation-begin" and r.details["operation"] == "start"]
@@ -100,7 +100,7 @@ def test_the_gateway_lost_for_both_stops_the_group_without_a_move() -> None:
     assert find_running(world)["vip"] == ["node1"]
 
 
-def test_a_unit_that_somebody_stopped_is_started_again() -> None:
+def test_manually_stopped_unit_is_restarted() -> None:
     world = after(servers(), commit(f"{BASE}primitive w systemd:httpd op monitor interval=10s"))
 
     def stop(sim: Simulation) -> None:
@@ -113,11 +113,11 @@ def test_a_unit_that_somebody_stopped_is_started_again() -> None:
 
 
 @pytest.mark.parametrize("agent", ["nagios:check_http", "stonith:fence_unheard_of"])
-def test_agents_that_are_not_simulated_are_refused_by_name(agent: str) -> None:
+def test_unsupported_agent_error_names_agent(agent: str) -> None:
     with pytest.raises(Unsupported, match=agent):
         after(servers(), commit(f"{BASE}primitive r {agent}"))
 
 
-def test_an_agent_that_is_not_installed_is_found_out_by_the_cluster() -> None:
+def test_resource_with_missing_agent_stays_stopped() -> None:
     world = after(servers(), commit(f"{BASE}primitive r ocf:heartbeat:NoSuchThing op monitor interval=10s"))
     assert find_running(world) == {"r": []}

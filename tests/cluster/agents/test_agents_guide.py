@@ -1,4 +1,4 @@
-"""The example of docs/how-to/extend.md works as it is printed."""
+"""Tests for the example agent in docs/how-to/extend.md."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ NAME = "ocf:lesson:Counter"
 
 @pytest.fixture(autouse=True)
 def _registered(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The documented class is defined, for as long as a test lasts."""
+    """Register the documented agent class for the duration of a test."""
     register = import_module("hasim.cluster.agents.base")
     monkeypatch.setattr(register, "_agents", dict(register._agents))
     exec(compile(PYTHON, str(GUIDE), "exec"), {})
 
 
-def test_what_is_typed_there_is_taken_and_runs_and_fails_over() -> None:
+def test_documented_resources_start_and_fail_over() -> None:
     session = Session("two-servers", configure="property stonith-enabled=false no-quorum-policy=ignore")
     for line in TYPED.splitlines():
         said = session.run("node1", line)
@@ -37,14 +37,14 @@ def test_what_is_typed_there_is_taken_and_runs_and_fails_over() -> None:
     assert session.running()["c"] != running["c"]
 
 
-def test_the_tools_check_its_parameters() -> None:
+def test_tools_validate_custom_agent_parameters() -> None:
     session = Session("two-servers")
     assert "nosuch" in session.run("node1", f"crm configure primitive c {NAME} params nosuch=1").stderr
     assert "nosuch" in session.run("node1", f"pcs resource create d {NAME} nosuch=1").stderr
     assert NAME in session.run("node1", "pcs resource list").stdout
 
 
-def test_it_runs_itself_in_a_cluster_of_ones_own() -> None:
+def test_custom_agent_is_not_stubbed_in_imported_cluster() -> None:
     session = Session("own", cib=_configuration())
     assert session.world.stub_agents == frozenset()
     (place,) = session.running()["c"]

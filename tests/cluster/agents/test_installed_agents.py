@@ -46,7 +46,7 @@ def query_metadata(name: str) -> str:
 
 
 @pytest.mark.parametrize("name", MODELS)
-def test_model_has_the_real_metadata(name: str) -> None:
+def test_model_metadata_matches_real_agent(name: str) -> None:
     root, known, model = ElementTree.fromstring(query_metadata(name)), get_agent(name), list_agents()[name]
     assert known is not None
     parameters = [(p.get("name"), p.get("required") == "1", p.get("unique") == "1") for p in root.iter("parameter")]
@@ -65,11 +65,11 @@ REQUIRED = {
     "anything": "binfile=/usr/bin/sleep",
     "ping": "host_list=192.168.0.99",
 }
-"""Parameters with which an agent gets past its validation."""
+"""Parameters that each agent needs to pass validation."""
 NOT_DEFAULTS = {
-    "apache": {"configfile", "testregex"},  # Debian's path, and a sentence
-    "IPaddr": {"nic"},  # the agent finds the interface
-    "ping": {"pidfile", "timeout"},  # the agent computes other values
+    "apache": {"configfile", "testregex"},  # Debian-specific path; a description instead of a value
+    "IPaddr": {"nic"},  # The agent detects the interface.
+    "ping": {"pidfile", "timeout"},  # The agent computes different values.
 }
 
 
@@ -89,7 +89,7 @@ def observe(name: str, parameters: dict[str, str]) -> list[object]:
 
 
 @pytest.mark.parametrize("name", MODELS)
-def test_omitting_a_parameter_equals_its_real_default(name: str) -> None:
+def test_omitted_parameter_uses_real_default(name: str) -> None:
     type_ = name.rpartition(":")[2]
     given = dict(pair.split("=") for pair in REQUIRED.get(type_, "").split())
     defaults = {
@@ -101,7 +101,7 @@ def test_omitting_a_parameter_equals_its_real_default(name: str) -> None:
     assert observe(name, given) == observe(name, defaults | given)
 
 
-def test_real_scripts_print_their_metadata_or_are_refused() -> None:
+def test_real_scripts_print_metadata_or_are_rejected() -> None:
     machine, identical = servers().machines["node1"], 0
     for path in sorted((ROOT / "resource.d").glob("*/[!.]*")):
         if path.is_file() and (data := path.read_bytes()).startswith(b"#!"):
@@ -124,7 +124,7 @@ def test_real_scripts_print_their_metadata_or_are_refused() -> None:
         ("ocf:pacemaker:Stateful", "promotable notify=true"),
     ],
 )
-def test_copy_of_a_real_script_fails_over(name: str, options: str) -> None:
+def test_copy_of_real_script_fails_over(name: str, options: str) -> None:
     session = Session("two-servers", configure="property stonith-enabled=false\n")
     for node in session.world.nodes:
         session.write(node, f"{ROOT}/resource.d/local/Copy", get_path(name).read_text(encoding="utf-8"))
@@ -163,7 +163,7 @@ def test_copy_of_a_real_script_fails_over(name: str, options: str) -> None:
         "for a in monitor status start monitor stop status print x; do ha_pseudo_resource n $a f; echo $?; done",
     ],
 )
-def test_shell_library_matches_the_real_one(script: str, tmp_path: Path) -> None:
+def test_shell_library_matches_real_ocf_shellfuncs(script: str, tmp_path: Path) -> None:
     text = f". /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs\n{script}\n"
     command = [require_program("bash"), "-c", text, "agent", "monitor"]
     done = subprocess.run(

@@ -1,4 +1,4 @@
-"""Every agent that the tools list is installed and runs, as a model or as a stub."""
+"""Tests that every listed agent is installed and runs as a model or a stub."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def test_removed_stub_is_not_installed() -> None:
         ('fence_vmware_rest ip=vc.example.com ssl_insecure=1 pcmk_host_map="node1:a;node2:b"', None),
     ],
 )
-def test_tutorial_fence_device_fences(device: str, power_switch: object) -> None:
+def test_tutorial_fence_device_powers_off_node(device: str, power_switch: object) -> None:
     session = Session("two-servers", os="el9", power_switch=power_switch)  # type: ignore[arg-type]
     result = session.run("node1", f"pcs stonith create fence {device}")
     assert (result.exit, "cannot work" in result.stderr) == (0, False)
@@ -98,7 +98,7 @@ def test_tutorial_fence_device_fences(device: str, power_switch: object) -> None
     assert not session.world.machines["node2"].on
 
 
-def test_device_without_hardware_names_the_remedy() -> None:
+def test_device_without_hardware_suggests_power_switch() -> None:
     session = start_cluster()
     result = session.run("node1", "pcs stonith create fence fence_apc_snmp ip=10.1.1.9")
     session.settle()

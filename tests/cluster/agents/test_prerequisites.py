@@ -1,4 +1,4 @@
-"""Stand-ins need what other resources of the configuration bring to their machine, as the real agents do."""
+"""Tests that stub agents, like real ones, depend on the volumes and mounts that other resources provide."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def database(agent: str = "pgsql params pgdata=/srv/db/data", device: str = "/de
 
 
 @pytest.mark.parametrize("device", ["/dev/vg-pg/data", "/dev/mapper/vg--pg-data"])
-def test_without_an_order_a_mount_comes_before_its_volume_and_a_database_before_its_mount(device: str) -> None:
+def test_dependent_resources_fail_without_order_constraints(device: str) -> None:
     session = settled(database(device=device))
     assert where(session, "lvm")
     assert not where(session, "fs")
@@ -52,7 +52,7 @@ def test_without_an_order_a_mount_comes_before_its_volume_and_a_database_before_
     assert "/srv/db/data does not exist" in failures
 
 
-def test_with_orders_everything_runs_and_moves() -> None:
+def test_ordered_resources_start_and_move() -> None:
     session = settled(database() + ORDERS)
     first = where(session, "db")
     assert first == where(session, "fs") == where(session, "lvm") != {}
@@ -72,18 +72,18 @@ def test_with_orders_everything_runs_and_moves() -> None:
         "nfsserver params nfs_shared_infodir=/srv/db/state",
     ],
 )
-def test_files_that_are_not_on_the_mount_or_that_the_agent_makes_are_not_missed(agent: str) -> None:
+def test_paths_outside_mount_or_created_by_agent_are_not_required(agent: str) -> None:
     assert where(settled(database(agent) + VOLUME_FIRST), "db")
 
 
-def test_the_usual_place_of_a_database_counts_too() -> None:
+def test_default_data_directory_requires_mount() -> None:
     text = database("mysql").replace("/srv/db", "/var/lib/mysql")
     assert not where(settled(text), "db")
     assert where(settled(text + ORDERS), "db")
 
 
-def test_a_volume_group_cannot_be_stopped_under_a_busy_mount() -> None:
-    """Without orders everything stops at once: the database still has files open, so LVM does not let go."""
+def test_volume_group_stop_fails_with_busy_mount() -> None:
+    """Without order constraints, all stops run in parallel, so the database still has open files when LVM stops."""
     session = settled(database() + ORDERS)
     (node,) = where(session, "lvm")
     session.run(node, "crm configure delete lvm-first fs-first")
@@ -92,7 +92,7 @@ def test_a_volume_group_cannot_be_stopped_under_a_busy_mount() -> None:
     assert "lvm stop on" in session.run(node, "crm_mon -1").stdout
 
 
-def test_a_mount_that_moves_away_alone_ends_what_uses_it() -> None:
+def test_database_fails_when_mount_moves_away() -> None:
     session = settled(database() + ORDERS)
     (node,) = where(session, "fs")
     session.run(node, "crm configure delete db-with-fs fs-first")
@@ -102,7 +102,7 @@ def test_a_mount_that_moves_away_alone_ends_what_uses_it() -> None:
     assert f"db start on {node} returned 'not installed'" in session.run(node, "crm_mon -1").stdout
 
 
-def test_drbd_is_mounted_where_it_is_promoted_only() -> None:
+def test_drbd_mounts_only_on_promoted_node() -> None:
     wrong = settled(MIRROR.format(meta="") + "colocation fs-with-disk inf: fs ms-disk\nlocation home fs 50: a\n"
                     "location main ms-disk rule $role=Master 100: #uname eq b\n")  # fmt: skip
     assert where(wrong, "disk")["b"] == "Promoted"
@@ -113,7 +113,7 @@ def test_drbd_is_mounted_where_it_is_promoted_only() -> None:
 
 
 @pytest.mark.parametrize(("meta", "promoted"), [("", 1), ("master-max=2", 2)])
-def test_drbd_has_one_primary_unless_it_is_to_have_two(meta: str, promoted: int) -> None:
+def test_drbd_primary_count_follows_master_max(meta: str, promoted: int) -> None:
     session = settled(MIRROR.format(meta=meta))
     assert list(where(session, "disk").values()).count("Promoted") == promoted
     (node,) = [name for name, role in where(session, "disk").items() if role == "Promoted"][:1]
@@ -132,7 +132,7 @@ def test_drbd_has_one_primary_unless_it_is_to_have_two(meta: str, promoted: int)
         "primitive fs Filesystem params device=/dev/sdz1 directory=/srv/db\nrsc_defaults is-managed=false\n",
     ],
 )
-def test_what_the_cluster_does_not_manage_is_mounted_by_somebody_else(unmanaged: str) -> None:
+def test_unmanaged_filesystem_is_assumed_mounted(unmanaged: str) -> None:
     database = "primitive db pgsql params pgdata=/srv/db/data op monitor interval=30s meta is-managed=true\n"
     assert where(settled(unmanaged + database), "db")
 
@@ -141,7 +141,7 @@ def test_what_the_cluster_does_not_manage_is_mounted_by_somebody_else(unmanaged:
     ("device", "mounted"),
     [("/dev/drbd1", True), ("/dev/drbd/by-res/r1/0", True), ("/dev/drbd/by-res/r0/0", False)],
 )
-def test_of_two_drbd_resources_the_one_counts_that_the_device_names(device: str, mounted: bool) -> None:
+def test_mount_depends_on_drbd_resource_in_device_path(device: str, mounted: bool) -> None:
     text = MIRROR.format(meta="target-role=Stopped").replace("/dev/drbd0", device).replace("order", "# order")
     other = "primitive more ocf:linbit:drbd params drbd_resource=r1\nms ms-more more meta notify=true\n"
     beside = "colocation fs-with-more inf: fs ms-more:Master\norder more-first Mandatory: ms-more:promote fs:start\n"

@@ -1,4 +1,4 @@
-"""The exit statuses of simulated agents are those of the real ones."""
+"""Tests that simulated agents return the same exit statuses as the real agents."""
 
 from __future__ import annotations
 
@@ -10,5 +10,5 @@ from tests.cluster.agents.real_agents import CASES, ROOT, Case, real, simulated
 @pytest.mark.differential
 @pytest.mark.skipif(not (ROOT / "resource.d" / "heartbeat").is_dir(), reason="the package resource-agents is not here")
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_an_action_ends_as_that_of_the_real_agent(case: Case) -> None:
+def test_exit_status_matches_real_agent(case: Case) -> None:
     assert simulated(case) == real(case)

@@ -1,4 +1,4 @@
-"""OCF agents that are shell scripts. `tests/data/script-sessions` has recordings of others on real nodes."""
+"""Tests for OCF shell script agents. See `tests/data/script-sessions` for recordings from real nodes."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ esac
 def create_session(
     start: str = "touch $state", stop: str = "rm -f $state", monitor: str = "[ -f $state ] || exit 7", options: str = ""
 ) -> Session:
-    """Return a cluster that has just been given the resource `m`, which prefers node1."""
+    """Return a cluster with a newly added resource `m` that prefers node1."""
     session = Session("two-servers", configure="property stonith-enabled=false\n")
     for node in ("node1", "node2"):
         session.write(node, AGENT, TEMPLATE.format(start=start, stop=stop, monitor=monitor))
@@ -52,7 +52,7 @@ def read_file(session: Session, path: str) -> str:
     return session.run("node1", f"cat {path}").stdout
 
 
-def test_commands_before_a_sleep_run_once_and_those_after_it_later() -> None:
+def test_script_resumes_after_sleep_without_repeating_commands() -> None:
     session = create_session(
         start='for i in 1 2; do echo $i >> /root/log; sh -c "sleep 4; echo slept >> /root/log"; done; touch $state'
     )
@@ -72,14 +72,14 @@ def test_polling_loop_sees_later_changes() -> None:
     assert find_running(session.world) == {"m": ["node1"]}
 
 
-def test_timeout_kills_the_script() -> None:
+def test_timeout_kills_script() -> None:
     session = create_session(start="sleep 30; touch /root/late")
     session.wait(60)
     assert "did not complete within 20s" in read_status(session)
     assert session.run("node1", "test -e /root/late").exit == 1
 
 
-def test_endless_loop_times_out_with_a_message() -> None:
+def test_endless_loop_times_out_with_message() -> None:
     session = create_session(start="while :; do :; done")
     assert session.settle()
     assert "Timed Out: not simulated by hasim: a script that runs this many commands" in read_status(session)
@@ -96,14 +96,14 @@ def test_endless_loop_times_out_with_a_message() -> None:
         ("f() { f; }; f", "commands nested this deeply"),
     ],
 )
-def test_unsupported_command_fails_the_action_with_a_message(command: str, named: str) -> None:
+def test_unsupported_command_fails_action_with_message(command: str, named: str) -> None:
     session = create_session(start=f"{command}; touch $state")
     session.settle()
     assert find_running(session.world) == {"m": []}
     assert f"not simulated by hasim: {named}" in read_status(session)
 
 
-def test_script_controls_a_systemd_unit() -> None:
+def test_script_controls_systemd_unit() -> None:
     session = create_session(
         start="echo start >> /root/log; systemctl restart httpd && curl -sf localhost/server-status > /dev/null",
         stop="systemctl stop httpd; systemctl is-active httpd >> /root/log; true",
@@ -123,7 +123,7 @@ def test_monitor_with_side_effects_is_never_skipped() -> None:
     assert session.run("node1", "journalctl | grep -c 'Mine(m).*INFO: checked'").stdout == "11\n"
 
 
-def test_monitor_that_reads_the_clock_is_never_skipped() -> None:
+def test_monitor_that_reads_clock_is_never_skipped() -> None:
     session = create_session(
         start="date +%s > $state", monitor="[ -f $state ] && (( $(date +%s) < $(< $state) + 95 )) || exit 7"
     )
@@ -133,7 +133,7 @@ def test_monitor_that_reads_the_clock_is_never_skipped() -> None:
     assert "m 10s-interval monitor on node1 returned 'not running'" in read_status(session)
 
 
-def test_healthy_monitor_costs_nothing_while_idle() -> None:
+def test_healthy_monitor_is_skipped_while_idle() -> None:
     session = create_session()
     session.wait(60)
     before = session.world.number
@@ -141,7 +141,7 @@ def test_healthy_monitor_costs_nothing_while_idle() -> None:
     assert session.world.number - before < 20
 
 
-def test_kill_is_seen_at_once_and_recovered() -> None:
+def test_killed_resource_stops_immediately_and_recovers() -> None:
     session = create_session()
     session.settle()
     session.kill("m", settle=False)
@@ -151,7 +151,7 @@ def test_kill_is_seen_at_once_and_recovered() -> None:
     assert 0 < session.downtime("m")["seconds"].sum() <= 11
 
 
-def test_status_of_a_monitor_that_needs_the_cluster_is_its_latest_result() -> None:
+def test_cluster_dependent_monitor_reports_latest_result() -> None:
     session = create_session(
         start="attrd_updater -n up -U 1",
         stop="attrd_updater -n up -U 0",
@@ -163,7 +163,7 @@ def test_status_of_a_monitor_that_needs_the_cluster_is_its_latest_result() -> No
     assert find_running(session.world) == {"m": ["node2"]}
 
 
-def test_crm_checks_parameters_against_the_metadata() -> None:
+def test_crm_validates_parameters_against_metadata() -> None:
     session = create_session()
     assert "color" in session.run("node1", "crm ra info ocf:local:Mine").stdout
     assert "local" in session.run("node1", "crm ra classes").stdout
@@ -173,18 +173,18 @@ def test_crm_checks_parameters_against_the_metadata() -> None:
     assert "color" in session.run("node1", "ssh node2 crm ra info ocf:local:Mine").stdout
 
 
-def test_forced_action_needs_an_executable_file() -> None:
+def test_forced_action_requires_executable_file() -> None:
     assert create_session().run("node1", f"chmod -x {AGENT}; crm_resource --force-check -r m").exit == 4
 
 
-def test_outage_search_runs_the_script() -> None:
+def test_outage_search_runs_script() -> None:
     session = create_session(start='[ "$(uname -n)" = node1 ] && touch $state')
     session.settle()
     summary = next(OutageSearch(session).run(lambda: True))
     assert (summary.event.key, summary.outcomes[0].nodes) == ("power-off:node1", ())
 
 
-def test_packaged_agent_runs_by_hand() -> None:
+def test_packaged_agent_runs_from_shell() -> None:
     session = Session("two-servers")
     agent = f"OCF_ROOT=/usr/lib/ocf OCF_RESKEY_ip=192.168.0.77 {DIRECTORY}/heartbeat/IPaddr2"
     line = f"for action in monitor start monitor nosuch; do {agent} $action > /dev/null; echo $?; done"
@@ -192,7 +192,7 @@ def test_packaged_agent_runs_by_hand() -> None:
     assert "192.168.0.77" in session.world.machines["node1"].addresses
 
 
-def test_copy_of_a_packaged_agent_runs() -> None:
+def test_copy_of_packaged_agent_runs() -> None:
     session = Session("two-servers", configure="property stonith-enabled=false\n")
     session.run("node1", f"mkdir {DIRECTORY}/local; cp {DIRECTORY}/pacemaker/Dummy {AGENT}")
     session.run("node1", "pcs resource create m ocf:local:Mine op_sleep=2")
@@ -200,7 +200,7 @@ def test_copy_of_a_packaged_agent_runs() -> None:
     assert find_running(session.world) == {"m": ["node1"]}
 
 
-def test_script_replaces_the_stub_of_an_imported_cluster() -> None:
+def test_script_replaces_stub_in_imported_cluster() -> None:
     session = Session.from_config("primitive m ocf:local:Mine op monitor interval=10s\nproperty stonith-enabled=false")
     for node in session.world.nodes:
         session.write(node, AGENT, TEMPLATE.format(start="touch $state", stop=":", monitor="[ -f $state ] || exit 7"))

@@ -1,4 +1,4 @@
-"""nginx, HAProxy, MariaDB and the other servers: by hand, under systemd, and as cluster resources."""
+"""Tests for nginx, HAProxy, MariaDB, and other servers, started manually, by systemd, or by the cluster."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def fail(session: Session, line: str, node: str = "node1") -> str:
 
 
 def install(packages: str, os: str = "el9") -> Session:
-    """Return a cluster without fencing, whose nodes have these packages and serve their own names by nginx."""
+    """Return a cluster without fencing, with the packages installed and each node's name as its index page."""
     session = Session("two-servers", os=os)
     installer = {"ubuntu": "apt", "sles15": "zypper"}.get(os, "yum")
     root = {"ubuntu": "/var/www/html", "sles15": "/srv/www/htdocs"}.get(os, "/usr/share/nginx/html")
@@ -79,7 +79,7 @@ def test_nginx_recovers_and_fails_over(os: str, agent: str) -> None:
     assert run(session, f"curl -s {VIP}", "node2") == "node2\n"
 
 
-def test_nginx_reads_its_configuration() -> None:
+def test_nginx_reads_configuration() -> None:
     session = install("nginx")
     run(session, "systemctl start nginx; mkdir /srv/a; echo virtual > /srv/a/index.html")
     run(session, "systemctl start nginx", "node2")
@@ -136,7 +136,7 @@ def test_haproxy_balances_between_reachable_backends() -> None:
 
 
 @pytest.mark.parametrize(("os", "agent"), [("el7", "ocf:heartbeat:mysql"), ("el9", "systemd:mysql")])
-def test_database_moves_with_its_file_system(os: str, agent: str) -> None:
+def test_database_moves_with_filesystem(os: str, agent: str) -> None:
     session = install("mariadb-server", os)
     run(session, "mkfs.xfs /dev/sdb1 && mount /dev/sdb1 /mnt && mysql_install_db --datadir=/mnt && umount /mnt")
     run(session, "crm configure primitive fs Filesystem device=/dev/sdb1 directory=/var/lib/mysql fstype=xfs")
@@ -159,7 +159,7 @@ def test_database_moves_with_its_file_system(os: str, agent: str) -> None:
     assert (result.exit, "not simulated by hasim" in result.stderr) == (3, True)
 
 
-def test_mysql_agent_needs_the_server_and_its_data() -> None:
+def test_mysql_agent_requires_server_and_data_directory() -> None:
     session = install("haproxy")
     run(session, "yum install -y mariadb-server", "node2")
     run(session, "crm configure primitive db mysql")
@@ -189,7 +189,7 @@ def test_debian_database_listens_on_loopback_only() -> None:
     run(session, "mysql -h node1", "node2")
 
 
-def test_cluster_takes_over_a_database_that_systemd_started() -> None:
+def test_cluster_adopts_database_started_by_systemd() -> None:
     session = install("mysql-server", "ubuntu")
     run(session, "crm configure primitive db mysql op monitor interval=10s")
     session.settle()
@@ -213,7 +213,7 @@ def test_every_simple_server_listens(os: str) -> None:
     assert all(f":{port} " in sockets for port in (21, 25, 53, 143, 445, 3128, 6379, 8080, 10051, 11211))
 
 
-def test_apache_without_statusurl_accepts_any_answer() -> None:
+def test_apache_without_statusurl_accepts_any_response() -> None:
     session = install("httpd")
     run(session, "rm /etc/httpd/conf.d/server-status.conf; sed -i 's/^Listen 80/Listen 81/' /etc/httpd/conf/httpd.conf")
     run(session, "crm configure primitive web apache")
@@ -221,7 +221,7 @@ def test_apache_without_statusurl_accepts_any_answer() -> None:
     assert session.running()["web"] == ["node1"]
 
 
-def test_unique_clone_shares_an_address() -> None:
+def test_unique_clone_shares_address() -> None:
     session = Session("two-servers")
     run(session, "pcs property set stonith-enabled=false; pcs resource create web systemd:httpd clone")
     clone = "clone clone-max=2 clone-node-max=2 globally-unique=true"
@@ -238,7 +238,7 @@ def test_unique_clone_shares_an_address() -> None:
 
 
 @pytest.mark.parametrize(("mask", "shown"), [("32", "/32"), ("255.255.255.0", "/24"), ("99", None)])
-def test_address_netmask_and_label(mask: str, shown: str | None) -> None:
+def test_ipaddr2_applies_netmask_and_label(mask: str, shown: str | None) -> None:
     session = Session("two-servers")
     run(session, "pcs property set stonith-enabled=false")
     run(session, f"pcs resource create vip IPaddr2 ip={VIP} cidr_netmask={mask} nic=ens33 iflabel=0")
@@ -247,7 +247,7 @@ def test_address_netmask_and_label(mask: str, shown: str | None) -> None:
     assert line is None if shown is None else f"{VIP}{shown}" in line and line.endswith("ens33:0")
 
 
-def test_fence_agents_run_from_the_shell() -> None:
+def test_fence_agents_run_from_shell() -> None:
     session = Session("two-servers", os="el9", power_switch="10.0.0.1")
     run(session, "dnf install -y fence-agents-all")
     assert [line.split()[::2] for line in run(session, "fence_xvm -o list").splitlines()] == [

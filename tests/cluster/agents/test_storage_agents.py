@@ -1,4 +1,4 @@
-"""Mounts, replicated devices and databases: what a split or a crash does to data."""
+"""Tests for the file system, DRBD, and PostgreSQL agents under partitions and crashes."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def roles(world: World, resource: str) -> dict[str, str]:
     return dict(next(iter(read_statuses(world).values())).resources[resource])
 
 
-def test_a_mount_moves_with_its_node() -> None:
+def test_filesystem_fails_over() -> None:
     world = after(servers(), shared_disk, commit(BASE + FS))
     assert find_running(world) == {"fs": ["node1"]}
     assert [one.directory for one in list_mounts(world.machines["node1"])] == ["/mnt"]
@@ -43,19 +43,19 @@ def test_a_mount_moves_with_its_node() -> None:
     assert find_running(world) == {"fs": ["node2"]}
 
 
-def test_without_the_device_it_is_not_installed_here() -> None:
+def test_filesystem_start_fails_without_device() -> None:
     world = after(servers(), commit(BASE + FS.replace("/dev/sdb1", "/dev/sdx1")))
     assert find_running(world) == {"fs": []}
     assert read_statuses(world)["node1"].failcounts["fs"] == {"node1": 1_000_000, "node2": 1_000_000}
 
 
-def test_a_split_destroys_a_file_system_that_two_machines_mount() -> None:
+def test_split_brain_causes_double_mount() -> None:
     world = after(servers(), shared_disk, commit(BASE + FS), fault("cut", between=["node1", "node2"]))
     assert find_running(world) == {"fs": ["node1", "node2"]}
     assert [record.kind for record in world.records].count("double-mount") == 1
 
 
-def test_a_crashed_primary_may_not_come_back_by_itself() -> None:
+def test_crashed_postgres_primary_fails_to_restart() -> None:
     world = after(servers(), data_directories, commit(BASE + PG), wait(30))
     assert sorted(roles(world, "pg").values()) == ["Promoted", "Unpromoted"]
     first = next(node for node, role in roles(world, "pg").items() if role == "Promoted")
@@ -67,14 +67,14 @@ def test_a_crashed_primary_may_not_come_back_by_itself() -> None:
     assert next(iter(read_statuses(world).values())).failcounts["pg"] == {first: 1_000_000}
 
 
-def test_a_killed_standby_is_started_again() -> None:
+def test_killed_postgres_standby_is_restarted() -> None:
     world = after(servers(), data_directories, commit(BASE + PG), wait(30))
     standby = next(node for node, role in roles(world, "pg").items() if role == "Unpromoted")
     world = after(world, kill_daemon(standby, "postgres"), wait(20))
     assert roles(world, "pg")[standby] == "Unpromoted"
 
 
-def test_one_copy_of_a_replicated_device_is_primary_and_the_other_takes_over() -> None:
+def test_drbd_secondary_is_promoted_after_primary_loss() -> None:
     world = after(servers(), drbd_files, commit(BASE + DRBD), wait(30))
     assert sorted(roles(world, "drbd").values()) == ["Promoted", "Unpromoted"]
     first = next(node for node, role in roles(world, "drbd").items() if role == "Promoted")
@@ -85,13 +85,13 @@ def test_one_copy_of_a_replicated_device_is_primary_and_the_other_takes_over() -
     assert roles(world, "drbd") == {first: "Unpromoted", other: "Promoted"}
 
 
-def test_a_clone_is_refused_for_a_file_system_that_one_machine_may_mount() -> None:
+def test_cloned_non_cluster_filesystem_does_not_start() -> None:
     world = after(servers(), shared_disk, commit(f"{BASE}{FS}\nclone c fs"))
     assert find_running(world) == {"fs": []}
 
 
-def test_a_monitor_that_reads_finds_that_the_disk_is_out_of_reach() -> None:
-    """Without OCF_CHECK_LEVEL a mount looks well after the path to its disk is lost."""
+def test_monitor_detects_lost_disk_at_check_level_10() -> None:
+    """Without OCF_CHECK_LEVEL, a mount appears healthy after the path to its disk is lost."""
     for level, where in (("", "node1"), (" OCF_CHECK_LEVEL=10", "node2")):
         world = after(servers(), shared_disk, commit(f"{BASE}{FS}{level}"))
         world = after(world, fault("disk-lost", node="node1", disk="/dev/sdb"), wait(40))

@@ -1,4 +1,4 @@
-"""Corosync daemons with given quorum options and members."""
+"""Helpers that build Corosync states with given quorum options and members."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""corosync.conf: what is read from it, and what keeps Corosync from starting."""
+"""Tests for parsing and validating corosync.conf."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_scenarios_use_the_recorded_file() -> None:
+def test_generated_config_matches_recording() -> None:
     recorded = require_shared("real-cluster", "config", "node1-corosync.conf").read_text(encoding="utf-8")
     assert format_corosync_conf(Dialect.V2_1, NODES) == recorded
 
 
-def test_defaults_depend_on_the_generation() -> None:
+def test_defaults_depend_on_dialect() -> None:
     text = "totem {\n version: 2\n}\n"
     assert read_conf(text, Dialect.V1_1).token == 1000
     assert read_conf(text, Dialect.V2_1).token == 3000
@@ -28,20 +28,20 @@ def test_defaults_depend_on_the_generation() -> None:
     assert read_conf(text, Dialect.V2_1).transport == "knet"
 
 
-def test_a_third_node_lengthens_the_token() -> None:
-    """token_coefficient (650 ms) for each node of the list beyond the second."""
+def test_third_node_increases_token_timeout() -> None:
+    """Each node beyond the second adds token_coefficient (650 ms)."""
     nodes = {f"n{i}": f"192.168.0.{i}" for i in range(1, 4)}
     conf = read_conf(format_corosync_conf(Dialect.V2_1, nodes), Dialect.V2_1)
     assert (conf.token, conf.consensus) == (1650, 1980)
 
 
-def test_two_node_implies_wait_for_all_unless_it_is_denied() -> None:
+def test_two_node_implies_wait_for_all_unless_disabled() -> None:
     text = format_corosync_conf(Dialect.V2_1, NODES)
     assert read_conf(text, Dialect.V2_1).wait_for_all
     assert not read_conf(text.replace("two_node: 1", "two_node: 1\n wait_for_all: 0"), Dialect.V2_1).wait_for_all
 
 
-def test_expected_votes_win_over_the_nodelist() -> None:
+def test_expected_votes_overrides_nodelist() -> None:
     text = format_corosync_conf(Dialect.V2_1, NODES)
     assert read_conf(text.replace("expected_votes: 2", "expected_votes: 5"), Dialect.V2_1).votes == 5
     assert read_conf(text.replace("expected_votes: 2", ""), Dialect.V2_1).votes == 2
@@ -60,10 +60,10 @@ def test_expected_votes_win_over_the_nodelist() -> None:
         "totem {\n version: 2\n}\nquorum {\n provider: magic\n}\n",
     ],
 )
-def test_a_broken_file_is_refused(text: str) -> None:
+def test_invalid_config_raises(text: str) -> None:
     with pytest.raises(ConfError):
         read_conf(text, Dialect.V2_1)
 
 
-def test_node_ids_are_the_address() -> None:
+def test_node_id_is_derived_from_address() -> None:
     assert [derive_node_id(address) for address in NODES.values()] == [3232235721, 3232235722]

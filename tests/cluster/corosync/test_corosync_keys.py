@@ -1,4 +1,4 @@
-"""What becomes of each known key of corosync.conf: it has an effect, it has none to see, or Corosync is refused."""
+"""Tests that each known corosync.conf key is applied, ignored, or rejected as unsupported."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 
 
 def document(path: str, value: str) -> str:
-    """A file with one key."""
+    """Return a configuration file that sets a single key."""
     *sections, key = path.split(".")
     return "".join(f"{name} {{\n" for name in sections) + f"{key}: {value}\n" + "}\n" * len(sections)
 
 
 @pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.REFUSED))
-def test_what_would_change_behaviour_is_refused(path: str) -> None:
+def test_unsupported_key_is_reported(path: str) -> None:
     key = KEYS[path]
     for dialect in Dialect:
         expected = [f"{path}: {ODD}"] if dialect in key.dialects else []
@@ -37,7 +37,7 @@ def test_what_would_change_behaviour_is_refused(path: str) -> None:
 
 
 @pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.HARMLESS))
-def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
+def test_harmless_key_does_not_change_parsed_config(path: str) -> None:
     plain = "totem {\nversion: 2\n}\n"
     with_key = read_conf(plain + document(path, "1"), Dialect.V1_1)
     fields = {name: getattr(with_key, name) for name in with_key.__slots__ if name != "tree"}
@@ -46,7 +46,7 @@ def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
 
 
 def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
-    """Two servers whose cluster is stopped, with the file of one of them edited."""
+    """Return a stopped two-node cluster with a sed edit applied to one node's corosync.conf."""
     session = Session("two-servers", dialect=dialect)
     for name in NODES:
         session.run(name, "systemctl stop pacemaker corosync")
@@ -54,7 +54,7 @@ def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
     return session
 
 
-def test_corosync_is_refused_before_anything_starts() -> None:
+def test_unsupported_setting_is_rejected_before_startup() -> None:
     session = stopped(Dialect.V1_1, r"s/version: 2/version: 2\nheartbeat_failures_allowed: 3/")
     before = session.world
     said = session.run("node2", "systemctl start pacemaker")
@@ -66,7 +66,7 @@ def test_corosync_is_refused_before_anything_starts() -> None:
     assert session.world.machines["node2"].jobs == before.machines["node2"].jobs == {}
 
 
-def test_at_boot_the_log_says_it() -> None:
+def test_unsupported_setting_is_logged_at_boot() -> None:
     session = stopped(Dialect.V2_1, r"s/version: 2/version: 2\nkey: secret/")
     session.fault("power-off", node="node2")
     session.fault("power-on", node="node2")
@@ -77,7 +77,7 @@ def test_at_boot_the_log_says_it() -> None:
     )
 
 
-def test_a_bindnetaddr_of_no_interface_leaves_corosync_2_alone_on_the_loopback() -> None:
+def test_corosync_2_binds_to_loopback_with_unmatched_bindnetaddr() -> None:
     session = stopped(Dialect.V1_1, "s/bindnetaddr: 192.168.0.0/bindnetaddr: 10.0.0.0/")
     for name in NODES:
         assert session.run(name, "systemctl start pacemaker").exit == 0
@@ -88,7 +88,7 @@ def test_a_bindnetaddr_of_no_interface_leaves_corosync_2_alone_on_the_loopback()
 
 
 @pytest.mark.parametrize("network", ["192.168.0.0", "192.168.0.202", "192.168.0.77"])
-def test_any_address_of_the_network_will_do(network: str) -> None:
+def test_bindnetaddr_accepts_any_address_in_subnet(network: str) -> None:
     session = stopped(Dialect.V1_1, f"s/bindnetaddr: 192.168.0.0/bindnetaddr: {network}/")
     for name in NODES:
         session.run(name, "systemctl start pacemaker")
@@ -105,13 +105,13 @@ def test_any_address_of_the_network_will_do(network: str) -> None:
         (r"s/transport: udp/transport: knet/;s/nodeid: 3232235721//", "explicit nodeid to be specified for address"),
     ],
 )
-def test_corosync_3_gives_up_with(edit: str, reason: str) -> None:
+def test_corosync_3_fails_to_start_with_invalid_config(edit: str, reason: str) -> None:
     session = stopped(Dialect.V2_1, edit)
     assert session.run("node2", "systemctl start corosync").exit == 1
     assert reason in session.run("node2", "journalctl -u corosync").stdout
 
 
-def test_reload_applies_timeouts_and_refuses_startup_settings() -> None:
+def test_reload_applies_timeouts_and_rejects_startup_settings() -> None:
     session = Session("two-servers", dialect=Dialect.V2_1)
     session.run("node2", f"sed -i 's/token: 1000/token: 5000/' {CONF}")
     assert session.run("node1", "corosync-cfgtool -R").exit == 0
@@ -130,7 +130,7 @@ BROKEN = (
 
 
 def objection(text: str) -> tuple[str, int]:
-    """What is said of a file, and the exit status; nothing and 0 for a file that will do."""
+    """Return the error message and exit status for a configuration, or ``("", 0)`` if it is valid."""
     try:
         read_conf(text, Dialect.V2_1)
     except ConfError as error:
@@ -140,8 +140,8 @@ def objection(text: str) -> tuple[str, int]:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("line", BROKEN)
-def test_corosync_itself_refuses_the_same(line: str, tmp_path: Path) -> None:
-    """`corosync -t` checks a file; it needs an address of this host in the nodelist."""
+def test_validation_matches_real_corosync(line: str, tmp_path: Path) -> None:
+    """`corosync -t` requires one of the host's addresses in the nodelist."""
     text = format_corosync_conf(Dialect.V2_1, {"node1": "127.0.0.1", "node2": "192.168.0.202"})
     text = text.replace("version: 2\n", f"version: 2\n        {line}\n", 1)
     file = tmp_path / "corosync.conf"
@@ -170,17 +170,17 @@ def restart_with(text: str) -> Session:
 
 
 @pytest.mark.parametrize(("last", "members"), [("202", ["node1", "node2"]), ("209", ["node1"])])
-def test_member_blocks_list_the_unicast_peers(last: str, members: list[str]) -> None:
+def test_member_blocks_define_unicast_peers(last: str, members: list[str]) -> None:
     blocks = "".join(f"member {{\nmemberaddr: 192.168.0.{number}\n}}\n" for number in ("201", last))
     session = restart_with(f"transport: udpu\ninterface {{\nbindnetaddr: 192.168.0.0\n{blocks}}}")
     assert list(session.world.stacks["node1"].corosync.members) == members  # type: ignore[union-attr]
 
 
-def test_high_bit_of_a_derived_node_id_can_be_cleared() -> None:
+def test_clear_node_high_bit_applies_to_derived_node_id() -> None:
     session = restart_with("clear_node_high_bit: yes\ninterface {\nbindnetaddr: 192.168.0.0\nbroadcast: yes\n}")
     assert "Local node ID 1084752073\n" in session.run("node1", "corosync-cfgtool -s").stdout
 
 
-def test_node_name_must_be_the_host_name() -> None:
+def test_node_name_must_match_hostname() -> None:
     result = stopped(Dialect.V2_1, "s/name: node2/name: secondary/").run("node2", "systemctl start corosync")
     assert (result.exit, "node name secondary" in result.stderr) == (3, True)

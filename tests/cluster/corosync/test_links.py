@@ -1,4 +1,4 @@
-"""A second network between the machines: the membership lasts as long as one link does."""
+"""Tests for redundant Corosync links."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def members(session: Session) -> int:
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
-def test_the_membership_survives_the_loss_of_one_link(dialect: str) -> None:
+def test_membership_survives_loss_of_one_link(dialect: str) -> None:
     session = Session("two-servers", dialect=dialect, links=2)
     assert members(session) == 2
     session.fault("cut", between=["node1", "node2"])
@@ -32,7 +32,7 @@ def test_the_membership_survives_the_loss_of_one_link(dialect: str) -> None:
     assert members(session) == 2
 
 
-def test_the_tools_show_each_link() -> None:
+def test_tools_show_status_of_each_link() -> None:
     session = Session("two-servers", links=2)
     session.fault("unplug", node="node2", link=1)
     first, second = said(session, "node1", "corosync-cfgtool -s").split("LINK ID ")[1:]
@@ -48,14 +48,14 @@ def test_the_tools_show_each_link() -> None:
     )
 
 
-def test_the_second_network_carries_more_than_corosync() -> None:
+def test_second_network_carries_non_corosync_traffic() -> None:
     session = Session("two-servers", links=2)
     session.fault("cut", between=["node1", "node2"])
     assert session.run("node1", "ping -c1 192.168.0.202").exit != 0
     assert session.run("node1", "ping -c1 192.168.1.202").exit == 0
 
 
-def test_a_second_ring_needs_a_second_network() -> None:
+def test_second_ring_requires_second_network() -> None:
     session = Session("two-servers")
     for node in session.nodes:
         session.run(node, "systemctl stop pacemaker corosync")

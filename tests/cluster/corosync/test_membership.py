@@ -1,4 +1,4 @@
-"""Membership, quorum and the DC while nodes and links come and go: order and times as measured."""
+"""Tests for membership, quorum, and DC election after node and link failures, with measured timings."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill
 
 
 def time_of(world: World, kind: str, node: str) -> float:
-    """Seconds from the input to the first record of a kind on a node."""
+    """Return the seconds from the input to the node's first record of the given kind."""
     start = world.records[0].time
     return next(r.time - start for r in world.records if r.kind == kind and r.node == node) / 1000
 
@@ -33,7 +33,7 @@ def stop_cluster(node: str) -> object:
     return intervention
 
 
-def test_power_loss_is_noticed_after_token_and_consensus() -> None:
+def test_power_loss_is_detected_after_token_and_consensus_timeouts() -> None:
     world = after(tutorial(), fault("power-off", node="node1"))
     assert 2.0 <= time_of(world, "membership", "node2") <= 2.3
     assert time_of(world, "dc", "node2") <= 2.5
@@ -42,12 +42,12 @@ def test_power_loss_is_noticed_after_token_and_consensus() -> None:
     assert list(read_statuses(world)) == ["node2"]
 
 
-def test_a_third_node_makes_it_longer() -> None:
+def test_third_node_delays_failure_detection() -> None:
     world = after(servers(nodes=["n1", "n2", "n3"]), fault("power-off", node="n3"))
     assert 3.4 <= time_of(world, "membership", "n1") <= 3.7
 
 
-def test_a_first_dc_takes_twenty_seconds() -> None:
+def test_first_dc_election_takes_twenty_seconds() -> None:
     both = [fault("power-off", node="node1"), fault("power-off", node="node2")]
     world = after(servers(), lambda sim: [intervention(sim) for intervention in both])
     sim = Simulation(world)
@@ -59,13 +59,13 @@ def test_a_first_dc_takes_twenty_seconds() -> None:
     assert read_statuses(sim.freeze())["node1"].dc == "node1"
 
 
-def test_the_dc_stays_when_an_older_name_comes_back() -> None:
+def test_dc_is_unchanged_when_former_dc_rejoins() -> None:
     world = after(tutorial(), fault("power-off", node="node1"), fault("power-on", node="node1"))
     assert read_statuses(world)["node1"].dc == read_statuses(world)["node2"].dc == "node2"
     assert find_running(world)["vip"] == ["node2"]
 
 
-def test_an_orderly_stop_moves_everything_first_and_is_noticed_at_once() -> None:
+def test_clean_shutdown_moves_resources_before_leaving() -> None:
     world = after(tutorial(), stop_cluster("node1"))
     kinds = [record.kind for record in world.records if record.kind in ("operation-begin", "dc", "membership")]
     assert kinds.index("dc") > max(i for i, kind in enumerate(kinds) if kind == "operation-begin")
@@ -75,8 +75,8 @@ def test_an_orderly_stop_moves_everything_first_and_is_noticed_at_once() -> None
     assert gone - elected < 500
 
 
-def test_killed_corosync_leaves_its_services_running() -> None:
-    """Without fencing the same address is then up twice, until the node is back and the probes find it."""
+def test_killed_corosync_leaves_resources_running() -> None:
+    """Without fencing, the address is active on both nodes until the node rejoins and is probed."""
     world = after(tutorial(), kill_daemon("node1", "corosync"))
     assert find_running(world)["vip"] == find_running(world)["httpd"] == ["node1", "node2"]
     assert list(read_statuses(world)) == ["node2"]
@@ -85,7 +85,7 @@ def test_killed_corosync_leaves_its_services_running() -> None:
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
-def test_a_cut_makes_two_clusters_and_healing_costs_a_restart() -> None:
+def test_partition_runs_resources_twice_and_merge_restarts_them() -> None:
     world = after(tutorial(), fault("cut", between=["node1", "node2"]))
     assert {name: (view.dc, view.quorate) for name, view in read_statuses(world).items()} == {
         "node1": ("node1", True),
@@ -98,7 +98,7 @@ def test_a_cut_makes_two_clusters_and_healing_costs_a_restart() -> None:
     assert sum(r.kind == "operation-begin" and r.details["operation"] == "stop" for r in world.records) == 4
 
 
-def test_after_a_split_the_newer_configuration_wins_whole() -> None:
+def test_newer_cib_replaces_older_after_partition_heals() -> None:
     split = after(tutorial(), fault("cut", between=["node1", "node2"]))
     split = after(split, commit("property note1=a"), commit("property note2=b", "node2"))
     split = after(split, commit("property note3=c", "node2"))
@@ -111,7 +111,7 @@ def test_after_a_split_the_newer_configuration_wins_whole() -> None:
     assert "note1" not in names
 
 
-def test_a_short_cut_is_not_even_noticed() -> None:
+def test_brief_link_loss_does_not_change_membership() -> None:
     def blink(sim: Simulation) -> None:
         fault("cut", between=["node1", "node2"])(sim)
         sim.wait(800)
@@ -122,13 +122,13 @@ def test_a_short_cut_is_not_even_noticed() -> None:
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_a_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
-    """two_node implies wait_for_all; with no-quorum-policy=stop nothing starts."""
+def test_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
+    """two_node implies wait_for_all, so nothing starts with no-quorum-policy=stop."""
     world = after(tutorial(dialect), commit("property no-quorum-policy=stop"))
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
     world = after(world, lambda sim: [intervention(sim) for intervention in off], wait(60))
     if not read_statuses(world):
-        return  # 1.1: nothing of the cluster is enabled at boot but pacemaker, see the next test
+        return  # The cluster did not start at boot (possible with 1.1).
     view = read_statuses(world)["node1"]
     assert (view.dc, view.quorate) == ("node1", False)
     assert find_running(world)["vip"] == []
@@ -137,7 +137,7 @@ def test_a_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
     assert read_statuses(world)["node2"].quorate
 
 
-def test_without_two_node_a_split_stops_both_sides() -> None:
+def test_partition_stops_both_sides_without_two_node() -> None:
     no_two = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
     restart = [stop_cluster("node1"), stop_cluster("node2"), start_pacemaker("node1"), start_pacemaker("node2")]
     world = after(tutorial(), commit("property no-quorum-policy=stop"), *no_two)
@@ -159,7 +159,7 @@ def _encrypted(text: str) -> str:
 
 
 def _restarted_with_keys(**keys: str) -> World:
-    """Both nodes stopped, encryption switched on, these authkeys written, both started."""
+    """Restart both nodes with encryption enabled and the given authkeys."""
     world = after(servers(), stop_cluster("node1"), stop_cluster("node2"))
     sim = Simulation(world)
     for node in sim.nodes:
@@ -172,25 +172,25 @@ def _restarted_with_keys(**keys: str) -> World:
     return sim.freeze()
 
 
-def test_the_same_key_makes_one_membership() -> None:
+def test_matching_authkeys_form_one_membership() -> None:
     world = _restarted_with_keys(node1="secret", node2="secret")
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
-def test_different_keys_make_two_memberships_of_one() -> None:
+def test_different_authkeys_form_separate_memberships() -> None:
     world = _restarted_with_keys(node1="secret", node2="other")
     assert {name: view.dc for name, view in read_statuses(world).items()} == {"node1": "node1", "node2": "node2"}
     assert not any(view.quorate for view in read_statuses(world).values())
 
 
-def test_a_missing_key_ends_corosync_with_status_8() -> None:
+def test_corosync_exits_with_status_8_without_authkey() -> None:
     world = _restarted_with_keys(node1="secret")
     assert world.stacks["node2"].corosync is None
     assert world.machines["node2"].units["corosync.service"].status == 8
     assert world.stacks["node2"].launcher is None
 
 
-def test_without_encryption_the_key_does_not_matter() -> None:
+def test_authkey_is_ignored_without_encryption() -> None:
     world = after(servers(), stop_cluster("node1"))
     sim = Simulation(world)
     sim.machines["node1"] = sim.machines["node1"].with_file("/etc/corosync/authkey", "whatever")
@@ -199,7 +199,7 @@ def test_without_encryption_the_key_does_not_matter() -> None:
     assert read_statuses(sim.freeze())["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
-def test_an_empty_quorum_section_leaves_the_nodes_without_membership() -> None:
+def test_empty_quorum_section_prevents_membership() -> None:
     world = after(servers(), stop_cluster("node1"), stop_cluster("node2"))
     sim = Simulation(world)
     for node in sim.nodes:
@@ -211,7 +211,7 @@ def test_an_empty_quorum_section_leaves_the_nodes_without_membership() -> None:
     ] * 2
 
 
-def test_a_firewall_keeps_corosync_out() -> None:
+def test_firewall_blocks_corosync() -> None:
     def firewall(sim: Simulation) -> None:
         systemd.start(sim, "node2", "firewalld.service")
         systemd.finish_jobs(sim, "node2", ("firewalld.service",))
@@ -221,7 +221,7 @@ def test_a_firewall_keeps_corosync_out() -> None:
     assert read_statuses(world)["node2"].nodes["node1"] == "offline"
 
 
-def test_a_rebooted_node_has_forgotten_its_failures() -> None:
+def test_node_loss_clears_fail_counts() -> None:
     world = after(tutorial(), kill_httpd("node1"), fault("power-off", node="node1"))
     assert {r.details["cause"] for r in world.records if r.kind == "fail-count"} == {"lost"}
     assert read_statuses(world)["node2"].failcounts == {}
@@ -237,10 +237,8 @@ def test_a_rebooted_node_has_forgotten_its_failures() -> None:
         (Dialect.V1_1, "udpu", "127.0.1.1", True),
     ],
 )
-def test_a_node_whose_name_is_of_the_loopback_stays_alone(
-    dialect: Dialect, transport: str, address: str, formed: bool
-) -> None:
-    """As recorded with Corosync 3.1.7, which with udpu waits for ever where it sends from another address."""
+def test_node_resolving_to_loopback_is_isolated(dialect: Dialect, transport: str, address: str, formed: bool) -> None:
+    """As recorded with Corosync 3.1.7, udpu never forms a membership if it sends from a different address."""
     session = Session("two-servers", dialect=dialect)
     nodes = "".join(f" node {{\n  ring0_addr: node{i}\n  name: node{i}\n  nodeid: {i}\n }}\n" for i in (1, 2))
     quorum = "quorum {\n provider: corosync_votequorum\n two_node: 1\n}\n"

@@ -1,4 +1,4 @@
-"""A quorum device: whom the arbiter gives its votes, and what its loss costs; as seen on two and four real nodes."""
+"""Tests for quorum device voting and failure, based on observations of two and four real nodes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def device(votes: str, algorithm: str) -> str:
 
 
 def with_device(world: World, text: str) -> World:
-    """Every node stopped, its corosync.conf without other quorum options but with a device, and started again."""
+    """Restart Corosync on every node with a quorum device as the only quorum option."""
     sim = Simulation(world)
 
     def edit(conf: str) -> str:
@@ -47,7 +47,7 @@ def wait(seconds: int) -> Deed:
     return lambda sim: sim.wait(seconds * 1000)
 
 
-def test_of_two_halves_the_one_with_the_lowest_node_goes_on() -> None:
+def test_ffsplit_favors_partition_with_lowest_node_id() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
     assert counts(world, "node1") == counts(world, "node2") == (3, 3, 2, True)
     world = after(world, fault("cut", between=["node1", "node2"]), wait(3), settled=False)
@@ -57,14 +57,14 @@ def test_of_two_halves_the_one_with_the_lowest_node_goes_on() -> None:
     assert counts(world, "node2") == (3, 3, 2, True)
 
 
-def test_the_half_that_still_has_the_arbiter_goes_on() -> None:
+def test_ffsplit_favors_partition_connected_to_qnetd() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
     world = after(world, fault("unplug", node="node1"), wait(20), settled=False)
     assert counts(world, "node1") == (3, 1, 2, False)
     assert counts(world, "node2") == (3, 2, 2, True)
 
 
-def test_a_silent_arbiter_takes_its_vote_along() -> None:
+def test_device_vote_is_lost_while_qnetd_is_down() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
     world = after(world, fault("host-down", host=QNETD_ADDRESS), wait(20), settled=False)
     assert counts(world, "node1") == (3, 2, 2, True)
@@ -74,7 +74,7 @@ def test_a_silent_arbiter_takes_its_vote_along() -> None:
     assert counts(world, "node1") == (3, 2, 2, True)
 
 
-def test_with_lms_the_last_node_stays_quorate() -> None:
+def test_lms_keeps_last_node_quorate() -> None:
     world = with_device(servers(nodes=["n1", "n2", "n3", "n4"]), device("", "lms"))
     assert counts(world, "n1") == (7, 7, 4, True)
     for node, total in (("n4", 6), ("n3", 5), ("n2", 4)):
@@ -82,7 +82,7 @@ def test_with_lms_the_last_node_stays_quorate() -> None:
         assert counts(world, "n1") == (7, total, 4, True)
 
 
-def test_the_tool_shows_the_device() -> None:
+def test_quorumtool_shows_device() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
     text = run_line(Simulation(world), "node1", "corosync-quorumtool -s").stdout
     assert "Flags:            Quorate Qdevice \n" in text
@@ -92,7 +92,7 @@ def test_the_tool_shows_the_device() -> None:
 
 @pytest.mark.parametrize("algorithm", ["ffsplit", "lms"])
 @pytest.mark.parametrize("split", [[(1, 2, 3, 4)], [(1, 2), (3, 4)], [(1,), (2, 3, 4)], [(1,), (2,), (3,), (4,)]])
-def test_at_most_one_partition_gets_the_votes(algorithm: str, split: list[tuple[int, ...]]) -> None:
+def test_at_most_one_partition_gets_device_votes(algorithm: str, split: list[tuple[int, ...]]) -> None:
     sides = [PartitionInfo(ids, len(ids)) for ids in split]
     chosen = choose_partition(DeviceConf(1, QNETD_ADDRESS, algorithm), sides, 4)
     assert chosen is None or chosen in sides

@@ -1,4 +1,4 @@
-"""Votequorum's counts as three and four real nodes (Corosync 3.1.7) showed them, death by death."""
+"""Tests that vote counts match recordings of three and four real nodes (Corosync 3.1.7)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from hasim.cluster.daemons.daemon_state import CorosyncState
 from tests.cluster.corosync.daemons import daemon, members
 
 Counts = tuple[int, int, int, bool]
-"""Expected votes, total votes, quorum, quorate."""
+"""The expected votes, total votes, quorum threshold, and quorate flag."""
 
 
 def counts(corosync: CorosyncState) -> Counts:
@@ -27,7 +27,7 @@ def counts(corosync: CorosyncState) -> Counts:
 
 
 def course(corosync: CorosyncState, *steps: tuple[int, ...]) -> list[Counts]:
-    """The counts after each membership, once last_man_standing's window is over."""
+    """Return the vote counts after each membership change, once last_man_standing_window has expired."""
     seen = []
     for step in steps:
         corosync = members(corosync, *step)
@@ -84,11 +84,13 @@ ALL4 = (1, 2, 3, 4)
         ("expected_votes: 5", 3, [(1, 2, 3), (1, 2)], [(5, 3, 3, True), (5, 2, 3, False)]),
     ],
 )
-def test_counts_as_recorded(options: str, count: int, steps: list[tuple[int, ...]], recorded: list[Counts]) -> None:
+def test_vote_counts_match_recording(
+    options: str, count: int, steps: list[tuple[int, ...]], recorded: list[Counts]
+) -> None:
     assert recorded == course(daemon(options, count), *steps)
 
 
-def test_an_orderly_leave_lowers_the_expectation_with_allow_downscale() -> None:
+def test_allow_downscale_lowers_expected_votes_on_clean_leave() -> None:
     three = members(daemon("allow_downscale: 1"), 1, 2, 3)
     two = recalculate_quorum(three, ("n1", "n2"), [1, 2], orderly=True)
     assert counts(two) == (2, 2, 2, True)
@@ -97,19 +99,19 @@ def test_an_orderly_leave_lowers_the_expectation_with_allow_downscale() -> None:
     assert counts(members(two, 1, 2, 3)) == (3, 3, 2, True)
 
 
-def test_a_tie_breaker_needs_an_even_number_or_wait_for_all() -> None:
+def test_auto_tie_breaker_requires_even_node_count_or_wait_for_all() -> None:
     assert list_flags(members(daemon("auto_tie_breaker: 1"), 1, 2, 3)) == ["Quorate"]
     assert "AutoTieBreaker" in list_flags(members(daemon("auto_tie_breaker: 1\nwait_for_all: 1"), 1, 2, 3))
 
 
-def test_a_newcomer_takes_over_what_a_quorate_partition_expects() -> None:
+def test_joining_node_adopts_expected_votes_of_quorate_partition() -> None:
     quorate = replace(members(daemon("wait_for_all: 1", 5), 1, 2, 3, 4, 5), expected=4)
     newcomer = adopt_expected_votes(daemon("wait_for_all: 1", 5), quorate)
     assert (newcomer.expected, newcomer.waiting) == (4, False)
 
 
 @pytest.mark.parametrize(("votes", "accepted"), [(1, False), (2, True), (3, True), (4, False), (9, False)])
-def test_expected_votes_that_two_of_four_accept(votes: int, accepted: bool) -> None:
+def test_new_expected_votes_are_validated_against_membership(votes: int, accepted: bool) -> None:
     assert can_set_expected_votes(members(daemon("", 4), 1, 2), votes) is accepted
 
 
@@ -122,7 +124,7 @@ def test_expected_votes_that_two_of_four_accept(votes: int, accepted: bool) -> N
         ("expected_votes: 3", "quorum.device.votes is too high or expected_votes is too low"),
     ],
 )
-def test_what_does_not_go_with_a_device(option: str, words: str) -> None:
+def test_options_incompatible_with_quorum_device_raise(option: str, words: str) -> None:
     with pytest.raises(ConfError) as caught:
         daemon(f"{option}\ndevice {{\nmodel: net\nvotes: 1\nnet {{\nhost: 10.0.0.9\n}}\n}}")
     assert words in str(caught.value)

@@ -1,4 +1,4 @@
-"""Quorum by votequorum's options, checked against what three real nodes showed."""
+"""Tests for votequorum options, based on observations of three real nodes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from hasim.cluster.corosync.votequorum import can_lower_expected_votes, list_fla
 from tests.cluster.corosync.daemons import daemon, members
 
 
-def test_majority() -> None:
+def test_quorum_requires_majority() -> None:
     full = members(daemon(""), 1, 2, 3)
     assert (full.expected, full.quorum, full.quorate) == (3, 2, True)
     assert members(full, 1, 2).quorate
@@ -24,19 +24,19 @@ def test_two_node_survivor_stays_quorate() -> None:
     assert list_flags(alone) == ["2Node", "Quorate", "WaitForAll"]
 
 
-def test_wait_for_all_holds_until_all_were_there_once() -> None:
+def test_wait_for_all_blocks_quorum_until_all_nodes_have_joined() -> None:
     alone = members(daemon("two_node: 1", 2), 1)
     assert (alone.quorum, alone.quorate, alone.waiting) == (1, False, True)
     assert list_flags(alone) == ["2Node", "WaitForAll"]
     assert members(members(alone, 1, 2), 1).quorate
 
 
-def test_a_third_node_never_started() -> None:
+def test_wait_for_all_blocks_quorum_despite_majority() -> None:
     two = members(daemon("wait_for_all: 1"), 1, 2)
     assert (two.total, two.quorum, two.quorate) == (2, 2, False)
 
 
-def test_last_man_standing_stops_at_two() -> None:
+def test_last_man_standing_stops_at_two_nodes() -> None:
     two = members(members(daemon("wait_for_all: 1\nlast_man_standing: 1"), 1, 2, 3), 1, 2)
     assert can_lower_expected_votes(two)
     two = lower_expected_votes(two)
@@ -45,7 +45,7 @@ def test_last_man_standing_stops_at_two() -> None:
     assert (one.expected, one.quorum, one.quorate) == (2, 2, False)
 
 
-def test_last_man_standing_with_a_tie_breaker_goes_down_to_one() -> None:
+def test_last_man_standing_with_tie_breaker_allows_one_node() -> None:
     options = "wait_for_all: 1\nlast_man_standing: 1\nauto_tie_breaker: 1"
     two = lower_expected_votes(members(members(daemon(options), 1, 2, 3), 1, 2))
     one = members(two, 1)
@@ -56,16 +56,16 @@ def test_last_man_standing_with_a_tie_breaker_goes_down_to_one() -> None:
 
 
 @pytest.mark.parametrize(("half", "wins"), [((1, 2), True), ((3, 4), False)])
-def test_only_the_half_with_the_lowest_id_wins_a_tie(half: tuple[int, int], wins: bool) -> None:
+def test_tie_breaker_favors_partition_with_lowest_node_id(half: tuple[int, int], wins: bool) -> None:
     assert members(members(daemon("auto_tie_breaker: 1", 4), 1, 2, 3, 4), *half).quorate is wins
 
 
-def test_expected_votes_are_raised_when_more_nodes_come() -> None:
+def test_expected_votes_increase_when_more_nodes_join() -> None:
     corosync = daemon("expected_votes: 2")
     assert members(corosync, 1, 2, 3).expected == 3
 
 
-def test_without_a_provider_there_is_no_quorum() -> None:
+def test_cluster_has_no_quorum_without_provider() -> None:
     corosync = daemon("")
     corosync = replace(corosync, conf=replace(corosync.conf, provider=""))
     assert not members(corosync, 1, 2, 3).quorate

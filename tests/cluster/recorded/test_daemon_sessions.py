@@ -1,7 +1,7 @@
 """Frozen daemons, shutdown locks and self-fencing, compared with recordings of Pacemaker 2.1.5 and Corosync 3.1.7.
 
-Next to a session, ``NAME.warnings.txt`` has the distinct warnings and errors from the logs of its real nodes, except
-those of the set-up and those that depend on a race between exiting or restarting daemons.
+For each session, ``NAME.warnings.txt`` contains the distinct warnings and errors that the real nodes logged. Messages
+from the setup, and messages that depend on a race between exiting or restarting daemons, are omitted.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def get_name(path: Path) -> str:
 
 
 def mask_output(value: Any) -> Any:
-    """Remove the dates from crm_mon's output, and its remark on feature sets, which depends on timing."""
+    """Remove the dates and the timing-dependent feature set notice from crm_mon output."""
     if not isinstance(value, str):
         return value
     return re.sub(r"(?m)^.*[Ll]ast (updated|change).*\n|MIXED-VERSION ", "", value)

@@ -1,4 +1,4 @@
-"""The status section that the simulation writes is the one that a real cluster wrote, but for times and call ids."""
+"""Tests that the simulated CIB status section matches a real cluster's, except for times and call IDs."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ VARYING = {"transition-key", "transition-magic", "call-id", "last-rc-change", "e
 
 
 def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
-    """Every entry of the histories, without what differs from run to run."""
+    """Return all operation history entries without the attributes that vary between runs."""
     found = {}
     for state in cib.status.all("node_state"):
         for element in state.walk():
@@ -29,8 +29,8 @@ def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_after_the_failover_the_histories_are_those_recorded() -> None:
-    """Operations, ids, exit statuses, digests and all."""
+def test_operation_history_after_failover_matches_recording() -> None:
+    """The comparison includes operations, IDs, exit statuses, and digests."""
     recorded = Cib.parse(
         require_shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text(encoding="utf-8")
     )
@@ -54,7 +54,7 @@ WORLDS = {
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", WORLDS)
-def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Path) -> None:
+def test_real_tools_accept_cib_and_schedule_no_actions(name: str, tmp_path: Path) -> None:
     require_program("crm_verify")
     world: World = WORLDS[name]()
     cib = world.stacks["node1"].cib

@@ -1,4 +1,4 @@
-"""The logs of the daemons beside recorded ones: the same lines, numbers and times apart, and nothing that never is."""
+"""Tests that daemon logs contain the recorded lines, ignoring numbers and times."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ HELD = {
     "quorum_notification_cb",
     "corosync",
 }
-"""The functions whose lines must all be there."""
+"""The functions whose log lines must all be reproduced."""
 STEPS: dict[str, set[str]] = {
-    "13": {"log_list_item: notice: Actions: Recover httpd ( node1 )"},  # decided before the fail count arrived
+    "13": {"log_list_item: notice: Actions: Recover httpd ( node1 )"},  # Scheduled before the fail count update.
     "a1": set(),
     "a3": set(),
     "c1": set(),
@@ -44,11 +44,11 @@ STEPS: dict[str, set[str]] = {
     "k1": set(),
     "l1": set(),
 }
-"""The steps, with the lines that the simulated daemons have no cause to write."""
+"""The recorded steps, mapped to the lines that the simulated daemons are not expected to log."""
 
 
 def masked(lines: str) -> Iterator[str]:
-    """The lines that are held, without what differs from run to run."""
+    """Yield the log lines to compare, with the values that vary between runs masked."""
     for line in lines.splitlines():
         found = LINE.search(line)
         function = "corosync" if found and found["corosync"] else found["function"] if found else ""
@@ -61,7 +61,7 @@ def masked(lines: str) -> Iterator[str]:
 
 
 def written(course: IncidentTimeline) -> str:
-    """What the daemons of both nodes wrote from the trigger on."""
+    """Return the log output of both nodes from the trigger onward."""
     session = Session("tutorial")
     for data in course.begin:
         session.apply(data)
@@ -77,7 +77,7 @@ def written(course: IncidentTimeline) -> str:
 
 
 @pytest.mark.parametrize("course", [c for c in TIMELINES if c.step in STEPS], ids=lambda course: course.step)
-def test_every_recorded_notice_is_written(course: IncidentTimeline) -> None:
+def test_every_recorded_notice_is_logged(course: IncidentTimeline) -> None:
     (path,) = (DATA / "timelines").glob(f"{course.step}-*")
     recorded = list(masked(path.read_text(encoding="utf-8")))
     assert recorded

@@ -1,4 +1,4 @@
-"""What two real nodes did (Pacemaker 2.1.5, Corosync 3.1.7, crmsh 4.4.1, resource-agents 4.12), step by step."""
+"""Tests for behavior observed on real nodes (Pacemaker 2.1.5, Corosync 3.1.7, crmsh 4.4.1, resource-agents 4.12)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ DUMMY = "ocf:pacemaker:Dummy op monitor interval=5s"
 
 
 def cluster(*lines: str, dialect: str = "2.1") -> Session:
-    """Two nodes without fencing, after some lines on the first."""
+    """Return a settled two-node cluster without fencing, after running the commands on node1."""
     session = Session("two-servers", dialect=dialect)
     session.run("node1", "crm configure property stonith-enabled=false")
     for line in lines:
@@ -26,19 +26,19 @@ def site() -> Session:
 
 
 def operations(session: Session) -> list[str]:
-    """What ended during the last input, as ``resource operation``; recurring monitors are left out."""
+    """Return the non-recurring operations that completed during the last input, as ``resource operation``."""
     done = [record.details for record in session.history[-1].records if record.kind == "operation"]
     return [f"{one['resource']} {one['operation']}" for one in done if not one["interval"]]
 
 
 def failures(session: Session) -> list[str]:
-    """The failed actions on the screen, without their times."""
+    """Return the failed actions that crm_mon lists, without timestamps."""
     shown = session.run("node1", "crm_mon -1rf").stdout.partition("Failed Resource Actions:\n")[2]
     return [line[4:].split(" at ")[0] for line in shown.splitlines() if line]
 
 
 @pytest.mark.parametrize(("dialect", "order"), [("2.1", ["node2", "node1"]), ("1.1", ["node1", "node2"])])
-def test_at_a_cold_start_the_others_stand_before_the_dc(dialect: str, order: list[str]) -> None:
+def test_node_state_order_after_cold_start_depends_on_dialect(dialect: str, order: list[str]) -> None:
     session = cluster(dialect=dialect)
     cib = session.cib("node1")
     assert cib is not None
@@ -46,7 +46,7 @@ def test_at_a_cold_start_the_others_stand_before_the_dc(dialect: str, order: lis
     assert session.view("node1").dc == "node1"
 
 
-def test_each_change_that_needs_no_restart_is_a_reload_and_the_next_one_a_restart() -> None:
+def test_parameter_change_reloads_or_restarts_resource() -> None:
     session = cluster(f"crm configure primitive d {DUMMY}")
     done = {}
     for name in ("fake", "passwd", "state"):
@@ -56,7 +56,7 @@ def test_each_change_that_needs_no_restart_is_a_reload_and_the_next_one_a_restar
     assert done == {"fake": ["d reload-agent"], "passwd": ["d reload-agent"], "state": ["d stop", "d start"]}
 
 
-def test_cleaning_up_one_instance_of_a_clone_forgets_its_failure() -> None:
+def test_cleanup_clears_clone_instance_failure() -> None:
     session = cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     session.run("node2", "rm -f /run/Dummy-w.state")
     session.settle()
@@ -66,26 +66,26 @@ def test_cleaning_up_one_instance_of_a_clone_forgets_its_failure() -> None:
     assert (operations(session), failures(session)) == (["w monitor"], [])
 
 
-def test_the_second_node_stops_its_resources_although_the_first_was_dc_a_moment_ago() -> None:
+def test_last_node_stops_resources_right_after_dc_shutdown() -> None:
     session = cluster(f"crm configure primitive d {DUMMY}")
     session.run("node1", "systemctl stop pacemaker corosync")
     session.run("node2", "systemctl stop pacemaker corosync")
     assert (operations(session), session.running()["d"]) == (["d stop"], [])
 
 
-def test_refreshing_everything_goes_with_the_first_answer() -> None:
+def test_refresh_all_returns_after_first_reply() -> None:
     answer = "Waiting for 1 reply from the controller\n... got reply (done)\n"
     session = site()
     assert [session.run("node1", "crm_resource --refresh").stdout for _ in range(2)] == [answer, answer]
 
 
-def test_old_spellings_are_those_of_the_old_generation() -> None:
+def test_reprobe_option_is_accepted_only_by_1_1() -> None:
     told = site().run("node1", "crm_resource --reprobe")
     assert (told.stderr, told.exit) == ("crm_resource: Unknown option --reprobe\n", 64)
     assert cluster(dialect="1.1").run("node1", "crm_resource --reprobe").exit == 0
 
 
-def test_a_look_that_was_killed_in_its_sleep_is_in_the_way_of_the_next() -> None:
+def test_interrupted_dummy_sleep_makes_next_probe_fail() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=5 op start timeout=30 op stop timeout=3 op monitor interval=30"
     session = cluster(f"crm configure primitive slow {slow}", "crm configure location l slow 10: node1")
     session.run("node1", "crm node standby node1")
@@ -97,7 +97,7 @@ def test_a_look_that_was_killed_in_its_sleep_is_in_the_way_of_the_next() -> None
     assert session.running()["slow"] == ["node2"]
 
 
-def test_a_web_server_without_its_configuration_runs_on_and_cannot_be_started() -> None:
+def test_apache_without_config_keeps_running_but_fails_to_start() -> None:
     session = site()
     session.run("node1", "mv /etc/httpd/conf/httpd.conf /root/")
     session.settle()
@@ -106,7 +106,7 @@ def test_a_web_server_without_its_configuration_runs_on_and_cannot_be_started() 
     assert session.running()["httpd"] == ["node1", "node2"]
 
 
-def test_an_interface_that_is_not_there_is_a_fault_of_the_configuration_everywhere() -> None:
+def test_missing_interface_is_fatal_configuration_error() -> None:
     session = site()
     session.run("node1", "crm resource param vip set nic eth9")
     session.settle()
@@ -114,7 +114,7 @@ def test_an_interface_that_is_not_there_is_a_fault_of_the_configuration_everywhe
     assert session.view("node1").resources["vip"] == {}
 
 
-def test_the_other_dummy_says_what_it_misses() -> None:
+def test_heartbeat_dummy_reports_missing_state_file() -> None:
     session = cluster("crm configure primitive d ocf:heartbeat:Dummy op monitor interval=5s")
     session.run("node1", "rm -f /run/resource-agents/Dummy-d.state")
     session.settle()
@@ -136,7 +136,7 @@ Waiting for 2 resources to start again:
 
 
 @pytest.mark.parametrize("name", ["ws", "w"])
-def test_a_restart_names_clones_as_a_whole_and_what_depends_on_them(name: str) -> None:
+def test_restart_output_lists_clone_and_dependents(name: str) -> None:
     session = cluster(
         f"crm configure primitive w {DUMMY}",
         "crm configure clone ws w",
@@ -148,7 +148,7 @@ def test_a_restart_names_clones_as_a_whole_and_what_depends_on_them(name: str) -
     assert session.run("node1", f"crm_resource --restart -r {name}").stdout == wanted
 
 
-def test_a_clone_is_restarted_on_one_node_without_a_word() -> None:
+def test_clone_restart_on_one_node_prints_nothing() -> None:
     session = cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     told = session.run("node1", "crm_resource --restart -r ws -N node2")
     assert (told.stdout, told.stderr, told.exit) == ("", "", 0)
@@ -156,7 +156,7 @@ def test_a_clone_is_restarted_on_one_node_without_a_word() -> None:
     assert "cli-ban" not in session.run("node1", "crm configure show").stdout
 
 
-def test_a_restart_that_does_not_end_says_what_is_left() -> None:
+def test_restart_timeout_reports_remaining_resources() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=30 op start timeout=60 op stop timeout=60"
     session = cluster(f"crm configure primitive slow {slow}")
     session.wait(60)
@@ -169,7 +169,7 @@ def test_a_restart_that_does_not_end_says_what_is_left() -> None:
 AGENT = "/usr/lib/ocf/resource.d/heartbeat/apache"
 
 
-def test_an_agent_that_may_not_be_executed_fails_in_every_operation() -> None:
+def test_non_executable_agent_fails_with_insufficient_privileges() -> None:
     session = site()
     session.run("node1", f"chmod 644 {AGENT}")
     session.settle()
@@ -181,7 +181,7 @@ def test_an_agent_that_may_not_be_executed_fails_in_every_operation() -> None:
     assert (failures(session), session.view("node1").resources["httpd"]) == ([], {"node1": "Started"})
 
 
-def test_an_agent_that_is_gone_is_named_and_its_probe_counts_as_not_running() -> None:
+def test_missing_agent_is_reported_and_probed_as_stopped() -> None:
     session = site()
     session.run("node1", f"mv {AGENT} /root/")
     session.settle()
@@ -192,7 +192,7 @@ def test_an_agent_that_is_gone_is_named_and_its_probe_counts_as_not_running() ->
     assert session.view("node1").resources["httpd"] == {"node2": "Started"}
 
 
-def test_a_monitor_whose_first_run_fails_leaves_a_failure_that_counts() -> None:
+def test_first_monitor_failure_increments_fail_count() -> None:
     session = cluster(f"crm configure primitive d {DUMMY} timeout=20", "crm_resource -r d -p op_sleep -v 3")
     session.settle()
     session.run("node1", 'cibadmin -M -o resources -X \'<op id="d-monitor-5s" timeout="1s"/>\'')
@@ -200,7 +200,7 @@ def test_a_monitor_whose_first_run_fails_leaves_a_failure_that_counts() -> None:
     assert session.view("node1").failcounts == {"d": {"node1": 1}}
 
 
-def test_cibadmin_names_the_request_and_shows_what_was_refused() -> None:
+def test_cibadmin_error_names_request_and_prints_rejected_cib() -> None:
     session = site()
     again = 'cibadmin -C -o constraints -X \'<rsc_location id="web_location" rsc="web" node="node2" score="1"/>\''
     assert session.run("node1", again).stderr == "Call cib_create failed: File exists\n"
@@ -210,7 +210,7 @@ def test_cibadmin_names_the_request_and_shows_what_was_refused() -> None:
     assert '<bogus id="b"/>' in told.stdout
 
 
-def test_after_an_erasure_the_nodes_join_anew_and_what_runs_is_left_over() -> None:
+def test_cib_erase_rejoins_nodes_and_orphans_resources() -> None:
     session = site()
     session.run("node1", "cibadmin -E --force")
     session.settle()
@@ -221,7 +221,7 @@ def test_after_an_erasure_the_nodes_join_anew_and_what_runs_is_left_over() -> No
     assert "cluster-name" not in session.run("node1", "cibadmin -Q -o crm_config").stdout
 
 
-def test_the_monitoring_line_and_the_document_begin_with_the_launcher() -> None:
+def test_simple_and_xml_status_start_with_pacemakerd_state() -> None:
     session = site()
     first, line = session.run("node1", "crm_mon -s").stdout.splitlines()
     assert first.startswith("Status of pacemakerd: 'Pacemaker is running' (last updated ")
@@ -231,14 +231,14 @@ def test_the_monitoring_line_and_the_document_begin_with_the_launcher() -> None:
     assert not any("fence_history" in line for line in shown)
 
 
-def test_a_node_id_of_32_bits_is_too_large_for_crm_node() -> None:
+def test_crm_node_overflows_on_32_bit_node_id() -> None:
     session = site()
     assert session.run("node1", "crm_node -i").stdout == "-1\n"
     told = session.run("node1", "crm_node --name-for-id=3232235722")
     assert (told.stderr, told.exit) == ("Node is not known to cluster\n", 68)
 
 
-def test_operations_are_recorded_with_the_digests_of_the_real_cluster() -> None:
+def test_operation_digests_match_real_cluster() -> None:
     session = cluster(f"crm configure primitive d {DUMMY}", "crm configure primitive s ocf:pacemaker:Stateful")
     session.run("node1", "rm -f /run/Dummy-d.state")
     session.settle()
@@ -255,7 +255,7 @@ def test_operations_are_recorded_with_the_digests_of_the_real_cluster() -> None:
     }
 
 
-def test_a_failure_to_ignore_is_not_counted_while_its_transition_runs_and_is_later() -> None:
+def test_ignored_failure_is_counted_only_after_transition() -> None:
     operations = "op start interval=0 on-fail=ignore op monitor interval=5s on-fail=ignore"
     session = cluster(
         f"crm configure primitive d ocf:pacemaker:Dummy params fail_start_on=node1 {operations}",
@@ -267,7 +267,7 @@ def test_a_failure_to_ignore_is_not_counted_while_its_transition_runs_and_is_lat
     assert session.view("node1").failcounts == {"d": {"node1": 1}}
 
 
-def test_what_is_on_its_way_has_no_role_in_the_answer_of_a_played_session() -> None:
+def test_resource_with_pending_stop_has_no_role_in_step_json() -> None:
     slow = "ocf:pacemaker:Dummy params op_sleep=5 op start timeout=30 op stop timeout=30 op monitor interval=30"
     session = cluster(f"crm configure primitive slow {slow}")
     session.settle()
@@ -277,7 +277,7 @@ def test_what_is_on_its_way_has_no_role_in_the_answer_of_a_played_session() -> N
     assert "Stopping node1" in session.run("node1", "crm_mon -1").stdout
 
 
-def test_the_kernel_keeps_fifteen_letters_of_a_name() -> None:
+def test_process_name_is_truncated_to_15_characters() -> None:
     session = site()
     assert session.run("node1", "ps -eo comm | grep contr").stdout == "pacemaker-contr\n"
     told = session.run("node1", "pgrep pacemaker-controld")
@@ -285,8 +285,8 @@ def test_the_kernel_keeps_fifteen_letters_of_a_name() -> None:
     assert told.stderr.startswith("pgrep: pattern that searches for process name longer than 15 characters")
 
 
-def test_a_ping_without_an_answer_takes_its_share_of_the_timeout_of_its_monitor() -> None:
-    """Two of three real ones ended 8 s after they began, the last 6 s of them in silence."""
+def test_unanswered_ping_waits_for_share_of_monitor_timeout() -> None:
+    """Two of three real monitors took 8 s, of which the last 6 s were spent waiting for a reply."""
     session = site()
     session.fault("unreachable", node="node1", host="192.168.0.1")
     session.settle()
@@ -297,8 +297,8 @@ def test_a_ping_without_an_answer_takes_its_share_of_the_timeout_of_its_monitor(
     assert 0 <= phase <= 12.5
 
 
-def test_the_dc_whose_cib_manager_dies_comes_back_too_late_to_keep_its_resources() -> None:
-    """In both of two runs the other had taken over and started the site before it knew that it still ran."""
+def test_dc_loses_resources_when_cib_manager_is_killed() -> None:
+    """In both real runs, the peer started the resources before a probe found them still active on the old DC."""
     session = site()
     session.run("node1", "kill -9 $(pidof pacemaker-based)")
     session.settle()
@@ -308,8 +308,8 @@ def test_the_dc_whose_cib_manager_dies_comes_back_too_late_to_keep_its_resources
     assert session.running()["vip"] == ["node2"]
 
 
-def test_a_new_dc_expects_only_those_that_it_served_or_that_served_it() -> None:
-    """The old DC and another node are lost at once: the other one is held to have been meant to leave."""
+def test_new_dc_sets_expected_member_only_for_join_partners() -> None:
+    """If the old DC and another node are lost together, the other node is recorded as expected to be down."""
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     session.run(
         "node1",
@@ -331,7 +331,7 @@ def test_a_new_dc_expects_only_those_that_it_served_or_that_served_it() -> None:
     assert {"node3": "member", old: "member", other: "down"} == states
 
 
-def test_a_fail_count_without_a_cluster_is_that_of_a_resource_that_is_not_there() -> None:
+def test_failcount_set_without_cluster_reports_missing_resource() -> None:
     session = site()
     session.run("node1", "systemctl stop pacemaker corosync")
     told = session.run("node1", "crm resource failcount vip set node1 2")

@@ -1,6 +1,6 @@
-"""Sessions that real nodes have played go the same way in the simulation, state by state and word by word.
+"""Tests that simulated states and output match sessions recorded on real nodes.
 
-Some are random, some were predicted by `hasim check`; those about remote nodes and settings were written.
+The sessions are random, derived from predicted outages, or handwritten (remote nodes and settings).
 """
 
 from __future__ import annotations
@@ -17,5 +17,5 @@ RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "dat
 
 
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name.partition(".")[0])
-def test_a_session_goes_as_it_went_on_real_nodes(recording: Path) -> None:
+def test_session_matches_real_nodes(recording: Path) -> None:
     assert list(find_differences(recording)) == []

@@ -1,4 +1,4 @@
-"""The simulated course of events beside the recorded one: the same operations in the same order, about as fast."""
+"""Tests that simulated operations match recorded timelines in order and approximate duration."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Operation = tuple[str, str, str]
 
 
 def recorded(step: str) -> tuple[list[Operation], float]:
-    """The starts and stops of a recorded step, in order, and the seconds from the first to the last."""
+    """Return the recorded starts and stops of a step in order, and the seconds from the first to the last."""
     times, operations = [], []
     for line in (DATA / "timelines" / f"{step}.txt").read_text(encoding="utf-8").splitlines():
         if match := LINE.match(line):
@@ -31,7 +31,7 @@ def recorded(step: str) -> tuple[list[Operation], float]:
 
 
 def simulated(world: World) -> tuple[list[Operation], float]:
-    """The same of the world's last input."""
+    """Return the operations started during the last input, and the seconds from the first to the last."""
     begun = [record for record in world.records if record.kind == "operation-begin"]
     operations = [(r.details["operation"], r.details["resource"], r.node) for r in begun]
     return operations, (begun[-1].time - begun[0].time) / 1000
@@ -58,7 +58,7 @@ CASES: dict[str, tuple[Callable[[], World], Deed]] = {
 
 
 @pytest.mark.parametrize("step", CASES)
-def test_operations_come_in_the_recorded_order_and_pace(step: str) -> None:
+def test_operation_order_and_duration_match_recording(step: str) -> None:
     begin, intervention = CASES[step]
     real, real_seconds = recorded(step)
     ours, our_seconds = simulated(after(begin(), intervention))
@@ -66,23 +66,23 @@ def test_operations_come_in_the_recorded_order_and_pace(step: str) -> None:
     assert our_seconds == pytest.approx(real_seconds, abs=1.6)
 
 
-def test_a_lost_active_node_is_taken_over_in_the_recorded_order() -> None:
-    """Recorded with the roles of the nodes as here: the active node loses its power."""
+def test_takeover_order_after_power_loss_matches_recording() -> None:
+    """As in the recording, the active node is the one that loses power."""
     real, _ = recorded("a3-power-off-node1")
     ours, seconds = simulated(after(tutorial(), fault("power-off", node="node1")))
     assert ours == real
     assert seconds <= 2
 
 
-def test_a_killed_controller_of_the_dc_costs_the_recorded_move() -> None:
+def test_move_after_dc_controller_kill_matches_recording() -> None:
     real, real_seconds = recorded("j1-kill9-pacemaker-controld-node1")
     ours, our_seconds = simulated(after(tutorial(), kill_daemon("node1", "pacemaker-controld")))
     assert ours == real
     assert our_seconds == pytest.approx(real_seconds, abs=1.6)
 
 
-def test_without_quorum_the_recorded_stops_come() -> None:
-    """Each side works for itself, so only each node's own order counts."""
+def test_stops_after_quorum_loss_match_recording() -> None:
+    """The partitions act independently, so the operations are compared per resource."""
     real, _ = recorded("l1-split-with-stop-policy")
     edits = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
     world = after(tutorial(), commit("property no-quorum-policy=stop"), *edits)
@@ -94,7 +94,7 @@ def test_without_quorum_the_recorded_stops_come() -> None:
 
 
 @pytest.mark.parametrize("course", TIMELINES, ids=lambda course: course.step)
-def test_each_visible_event_comes_in_its_order_and_its_time(course: IncidentTimeline) -> None:
+def test_visible_events_occur_in_order_and_within_time_ranges(course: IncidentTimeline) -> None:
     found = timelines.simulate(course)
     assert [] == [sight.what for sight in course.sights if sight.what not in found]
     times = [found[sight.what] for sight in course.sights]
@@ -105,8 +105,8 @@ def test_each_visible_event_comes_in_its_order_and_its_time(course: IncidentTime
 
 
 @pytest.mark.parametrize("course", TIMELINES, ids=lambda course: course.step)
-def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> None:
-    """Else a range says nothing about the real cluster."""
+def test_recorded_times_are_within_time_ranges(course: IncidentTimeline) -> None:
+    """A range that excludes the recorded time would not describe the real cluster."""
     recorded = {sight.what: sight.recorded for sight in course.sights}
     assert sorted(recorded.values()) == list(recorded.values())
     for sight in course.sights:

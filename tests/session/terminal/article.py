@@ -13,7 +13,7 @@ NODES = ("node1", "node2")
 
 @dataclass(frozen=True)
 class Type:
-    """Enter a line, or paste several. `expect` is part of the output."""
+    """A step that enters one or more lines. `expect` must appear in the output."""
 
     pane: int
     line: str
@@ -22,7 +22,7 @@ class Type:
 
 @dataclass(frozen=True)
 class Edit:
-    """Change the text in the open editor and save it. With `error`, the editor must stay open and show it."""
+    """A step that changes and saves the editor's text. If `error` is set, the editor must stay open and show it."""
 
     pane: int
     change: Callable[[str], str]
@@ -31,14 +31,14 @@ class Edit:
 
 @dataclass(frozen=True)
 class Interrupt:
-    """Press Ctrl-C."""
+    """A step that presses Ctrl-C."""
 
     pane: int
 
 
 @dataclass(frozen=True)
 class Expect:
-    """The pane shows `text`. Runs of white space count as one space."""
+    """A step that checks that the pane shows `text`. Consecutive whitespace counts as one space."""
 
     pane: int
     text: str

@@ -1,11 +1,11 @@
-"""The tutorial can be performed in two terminals alone."""
+"""Tests that the tutorial can be completed using only two terminals."""
 
 from hasim import Session
 from hasim.replay.terminal import EditorMode, PromptMode, RunningMode, Terminal
 from tests.session.terminal.article import DIALECT, NODES, SCENARIO, STEPS, Edit, Expect, Interrupt, Type
 
 
-def test_tutorial_from_bare_servers_to_unmove() -> None:
+def test_tutorial_runs_from_bare_servers_to_unmove() -> None:
     session = Session(SCENARIO, dialect=DIALECT)
     panes = [Terminal(session, node) for node in NODES]
     for step in STEPS:

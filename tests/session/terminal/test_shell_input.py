@@ -1,4 +1,4 @@
-"""What Tab makes of a line."""
+"""Tests for tab completion in the shell."""
 
 import pytest
 
@@ -32,26 +32,26 @@ def session() -> Session:
         ("", ""),
     ],
 )
-def test_what_is_certain_is_put_in(session: Session, line: str, whole: str) -> None:
+def test_unambiguous_completion_is_inserted(session: Session, line: str, whole: str) -> None:
     found = complete_line(session.world, "node1", line, len(line))
     assert found.line == whole or found.line == whole + " "
     assert found.cursor == len(found.line)
 
 
-def test_what_stands_behind_the_cursor_stays(session: Session) -> None:
+def test_text_after_cursor_is_preserved(session: Session) -> None:
     assert complete_line(session.world, "node1", "crm_mo -1", 6) == LineCompletion("crm_mon -1", 8)
 
 
-def test_several_possibilities_are_offered(session: Session) -> None:
+def test_ambiguous_completion_lists_candidates(session: Session) -> None:
     assert complete_line(session.world, "node1", "crm node standby node", 21).candidates == ("node1", "node2")
 
 
-def test_crm_of_the_first_generation_has_its_own_names() -> None:
+def test_crm_completion_uses_legacy_names_in_1_1() -> None:
     old = Session("tutorial", dialect="1.1")
     assert complete_line(old.world, "node1", "crm resource unmo", 17).line == "crm resource unmove "
 
 
-def test_a_node_that_is_off_completes_nothing() -> None:
+def test_powered_off_node_has_no_completions() -> None:
     session = Session("two-servers")
     session.fault("power-off", node="node1")
     assert complete_line(session.world, "node1", "hostn", 5) == LineCompletion("hostn", 5)

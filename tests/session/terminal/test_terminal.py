@@ -1,4 +1,4 @@
-"""The behavior of `Terminal` in each of its modes."""
+"""Tests for each mode of `Terminal`."""
 
 from collections.abc import Callable
 
@@ -51,7 +51,7 @@ def list_inputs(session: Session) -> list[dict[str, object]]:
     return [step.input.to_json() for step in session.history]
 
 
-def test_plain_command_is_an_ordinary_input_with_its_streams_in_order(session: Session, terminal: Terminal) -> None:
+def test_plain_command_is_recorded_and_streams_are_ordered(session: Session, terminal: Terminal) -> None:
     line = "echo a >&2; echo b; cd /etc"
     assert enter(terminal, f"\n# note\n{line}") == f"{SHELL.prompt}\n{SHELL.prompt}# note\n{SHELL.prompt}{line}\na\nb\n"
     assert list_inputs(session) == [{"at": "node1", "run": line}]
@@ -68,7 +68,7 @@ def test_incomplete_command_is_continued(session: Session, terminal: Terminal, t
     assert list_inputs(session) == [{"at": "node1", "run": text}]
 
 
-def test_interrupt_discards_an_incomplete_command(session: Session, terminal: Terminal) -> None:
+def test_interrupt_discards_incomplete_command(session: Session, terminal: Terminal) -> None:
     terminal.submit("echo 'a")
     terminal.interrupt("b")
     assert terminal.text.endswith("> b^C\n")
@@ -85,7 +85,7 @@ def test_output_is_plain_and_bounded(terminal: Terminal) -> None:
 
 
 @pytest.mark.parametrize(("dialect", "host"), [("1.1", ""), ("2.1", "/node1"), ("3.0", "/node1")])
-def test_crm_levels(dialect: str, host: str) -> None:
+def test_prompt_follows_crm_level(dialect: str, host: str) -> None:
     terminal = Terminal(Session("tutorial", dialect=dialect), "node1")
     walk = {
         "crm": "",
@@ -143,7 +143,7 @@ def test_leaving_configure_asks_about_pending_changes(
     assert ("primitive db" in peek(session)) == (answer == "y")
 
 
-def test_crm_keeps_its_shadow_options_and_status(session: Session, terminal: Terminal) -> None:
+def test_crm_preserves_shadow_cib_options_and_status(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm\ncib new test\noptions editor nano\nconfigure primitive db Dummy\ncibstatus quorum false")
     assert terminal.mode == PromptMode("crm(test/node1)# ")
     assert "nano" in enter(terminal, "options show core.editor")
@@ -159,7 +159,7 @@ def test_conflicting_staged_change_is_reported(session: Session, terminal: Termi
     assert "discarded an uncommitted change: primitive db Dummy" in enter(terminal, "show db")
 
 
-def test_invalid_edit_keeps_the_text(session: Session, terminal: Terminal) -> None:
+def test_invalid_edit_keeps_text(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure edit httpd")
     text = get_editor(terminal).text
     assert text == peek(session, "crm configure show httpd")
@@ -188,7 +188,7 @@ def test_edit_keeps_changes_made_elsewhere(session: Session, terminal: Terminal)
 
 
 @pytest.mark.parametrize("editor", ["vi", "vim", "nano", "sudo vi"])
-def test_saved_file_is_a_write_input(session: Session, terminal: Terminal, editor: str) -> None:
+def test_saved_file_is_recorded_as_write_input(session: Session, terminal: Terminal, editor: str) -> None:
     terminal.submit(f"{editor} notes\ncat notes")
     assert terminal.mode == EditorMode("/root/notes", "")
     terminal.save("a")
@@ -196,7 +196,7 @@ def test_saved_file_is_a_write_input(session: Session, terminal: Terminal, edito
     assert terminal.text.endswith("cat notes\na\n")
 
 
-def test_editor_inside_a_command_list_and_unwritable_file(session: Session, terminal: Terminal) -> None:
+def test_editor_in_command_list_reports_unwritable_file(session: Session, terminal: Terminal) -> None:
     terminal.submit("echo a >> f; vi f /no/f && cat f")
     assert get_editor(terminal).text == "a\n"
     terminal.save("b\n")
@@ -214,7 +214,9 @@ def test_editor_inside_a_command_list_and_unwritable_file(session: Session, term
         ("crm corosync edit", "totem", "# note\ntotem", "cat /etc/corosync/corosync.conf"),
     ],
 )
-def test_other_editors(session: Session, terminal: Terminal, line: str, old: str, new: str, check: str) -> None:
+def test_pcs_and_crm_edit_commands_open_editor(
+    session: Session, terminal: Terminal, line: str, old: str, new: str, check: str
+) -> None:
     terminal.submit(line)
     terminal.save(get_editor(terminal).text.replace(old, new))
     assert new in peek(session, check)
@@ -230,7 +232,7 @@ def test_other_editors(session: Session, terminal: Terminal, line: str, old: str
         ("journalctl -fu pacemaker | grep --line-buffered Recover | tr a-z A-Z", "RECOVER "),
     ],
 )
-def test_live_program_follows_the_session(session: Session, terminal: Terminal, line: str, expected: str) -> None:
+def test_live_program_follows_session(session: Session, terminal: Terminal, line: str, expected: str) -> None:
     terminal.submit(line)
     first = get_screen(terminal)
     assert expected not in first
@@ -248,14 +250,14 @@ def test_live_program_follows_the_session(session: Session, terminal: Terminal, 
     assert (terminal.mode, session.can_redo) == (SHELL, True)
 
 
-def test_tail_prints_each_line_once_and_does_not_repeat_earlier_commands(session: Session, terminal: Terminal) -> None:
+def test_tail_prints_lines_once_without_rerunning_commands(session: Session, terminal: Terminal) -> None:
     terminal.submit("seq 3 >> f; tail -n1 -f f")
     session.run("node1", "seq 4 5 >> f")
     terminal.interrupt()
     assert terminal.text.endswith("-f f\n3\n4\n5\n^C\n")
 
 
-def test_crm_mon_waits_for_the_cluster(session: Session, terminal: Terminal) -> None:
+def test_crm_mon_waits_for_cluster(session: Session, terminal: Terminal) -> None:
     terminal.submit("systemctl stop pacemaker; crm_mon")
     assert "Waiting until cluster is available" in get_screen(terminal)
     session.run("node1", "systemctl start pacemaker")
@@ -263,13 +265,13 @@ def test_crm_mon_waits_for_the_cluster(session: Session, terminal: Terminal) -> 
     assert "Online: [ node1 node2 ]" in get_screen(terminal)
 
 
-def test_watch_says_that_it_changes_nothing(terminal: Terminal) -> None:
+def test_watch_warns_that_changes_have_no_effect(terminal: Terminal) -> None:
     terminal.submit("watch pkill httpd")
     assert "its changes have no effect" in get_screen(terminal)
 
 
 @pytest.mark.parametrize("line", ["crm_mon -1", "crm_mon > f", "crm_mon | head -1", "echo $(journalctl -f)"])
-def test_output_that_is_not_live_returns_to_the_prompt(terminal: Terminal, line: str) -> None:
+def test_non_interactive_output_returns_to_prompt(terminal: Terminal, line: str) -> None:
     terminal.submit(line)
     assert terminal.mode == SHELL
 
@@ -292,20 +294,20 @@ def test_commands_that_will_not_run_are_reported(terminal: Terminal, line: str, 
     assert terminal.text.count("Enter them separately") == has_notice
 
 
-def test_endless_loop_is_stopped_with_a_notice(terminal: Terminal) -> None:
+def test_endless_loop_is_stopped_with_notice(terminal: Terminal) -> None:
     output = enter(terminal, "while true; do :; done")
     assert "ran for too long" in output
     assert "^C" not in output
 
 
-def test_undo_leaves_the_editor_open(session: Session, terminal: Terminal) -> None:
+def test_undo_leaves_editor_open(session: Session, terminal: Terminal) -> None:
     terminal.submit("ssh node2\ntouch a\nvi f")
     session.reset()
     terminal.save("kept")
     assert session.run("node2", "ls a; cat f").stdout == "kept\n"
 
 
-def test_ssh_and_exit(session: Session, terminal: Terminal) -> None:
+def test_ssh_switches_host_until_exit(session: Session, terminal: Terminal) -> None:
     assert enter(terminal, "ssh node2\nhostname\n(exit)\nbash -c exit").count("[root@node2 ~]# ") == 3
     assert session.history[1].input.to_json() == {"at": "node2", "run": "hostname"}
     assert enter(terminal, "exit").endswith("logout\nConnection to node2 closed.\n")
@@ -317,21 +319,21 @@ def test_ssh_and_exit(session: Session, terminal: Terminal) -> None:
     assert terminal.mode == SHELL
 
 
-def test_exit_after_sudo_keeps_the_ssh_login(terminal: Terminal) -> None:
+def test_exit_after_sudo_keeps_ssh_login(terminal: Terminal) -> None:
     assert enter(terminal, "ssh node2\nsudo su -\nexit").endswith("logout\n")
     assert terminal.host == "node2"
     terminal.submit("exit")
     assert terminal.host == "node1"
 
 
-def test_ctrl_d_after_su_restores_the_directory(session: Session, terminal: Terminal) -> None:
+def test_ctrl_d_after_su_restores_directory(session: Session, terminal: Terminal) -> None:
     enter(terminal, "useradd -m alice\nsu - alice")
     assert peek(session, "pwd") == "/home/alice\n"
     terminal.send_eof()
     assert peek(session, "pwd") == "/root\n"
 
 
-def test_systemctl_edit_writes_a_drop_in(session: Session, terminal: Terminal) -> None:
+def test_systemctl_edit_writes_drop_in(session: Session, terminal: Terminal) -> None:
     terminal.submit("systemctl edit corosync")
     terminal.save("[Service]\nRestart=always\n")
     assert peek(session, "systemctl show -p Restart corosync") == "Restart=always\n"
@@ -348,7 +350,7 @@ def test_ssh_connection_is_lost_and_undo_restores_it(session: Session, terminal:
     assert "Online: [ node1 node2 ]" in get_screen(terminal)
 
 
-def test_terminal_logs_in_again_after_a_power_loss(session: Session, terminal: Terminal) -> None:
+def test_terminal_reconnects_after_power_loss(session: Session, terminal: Terminal) -> None:
     terminal.submit("poweroff -f\nhostname")
     terminal.submit("hostname")
     assert (terminal.mode, len(session.history)) == (ClosedMode(), 1)
@@ -380,17 +382,17 @@ def test_yum_asks_for_confirmation(answer: str | None, status: int) -> None:
     assert terminal.text.count("Transaction Summary") == 1
 
 
-def test_programs_read_standard_input_from_the_terminal(terminal: Terminal) -> None:
+def test_programs_read_stdin_from_terminal(terminal: Terminal) -> None:
     terminal.submit("read -p 'Name: ' name; sort; echo $name\nx\nb\na")
     terminal.send_eof()
     assert terminal.text.endswith("Name: x\nb\na\na\nb\nx\n")
 
 
-def test_pcs_asks_before_a_dangerous_command(terminal: Terminal) -> None:
+def test_pcs_confirms_dangerous_command(terminal: Terminal) -> None:
     assert enter(terminal, "pcs stonith confirm node2\nno").endswith("anything else to cancel: no\nCanceled\n")
 
 
-def test_branches_and_loaded_sessions(session: Session, terminal: Terminal) -> None:
+def test_sync_restores_scrollback_of_branch_or_loaded_session(session: Session, terminal: Terminal) -> None:
     terminal.submit("echo one")
     branch = session.fork()
     terminal.submit("echo two")
@@ -402,7 +404,7 @@ def test_branches_and_loaded_sessions(session: Session, terminal: Terminal) -> N
 
 
 @pytest.mark.parametrize("line", ["crm", "crm configure", "crm configure edit", "vi f", "ssh node2"])
-def test_interactive_command_without_a_terminal_points_to_the_tab(session: Session, line: str) -> None:
+def test_interactive_command_without_terminal_suggests_terminal_tab(session: Session, line: str) -> None:
     assert "Terminal tab" in session.run("node1", line).stderr
 
 
@@ -436,7 +438,7 @@ EVENTS = st.tuples(
 
 @settings(max_examples=25, phases=[Phase.generate])  # Shrinking would take minutes.
 @given(st.lists(EVENTS, min_size=10, max_size=30))
-def test_replay_gives_the_same_world_and_undo_restores_the_terminal(events: list[tuple[int, tuple[str, str]]]) -> None:
+def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[int, tuple[str, str]]]) -> None:
     session = Session("tutorial")
     panes = [Terminal(session, node) for node in session.nodes]
     changes: dict[str, Callable[[], object]] = {

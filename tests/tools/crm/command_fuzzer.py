@@ -28,7 +28,7 @@ VALUES = ("1", "10s", "foo", "INFINITY", "-INFINITY", "true", "false", "0", "", 
 
 
 class CommandFuzzer(StatementFuzzer):
-    """Generates commands about the objects of a CIB and those of `StatementFuzzer`."""
+    """A generator of commands that refer to the objects of a CIB and of `StatementFuzzer`."""
 
     def __init__(self, seed: int, cib: str) -> None:
         super().__init__(seed)
@@ -105,7 +105,7 @@ class CommandFuzzer(StatementFuzzer):
         )()
 
     def operate(self) -> str:
-        """Return a line outside of the configuration level."""
+        """Generate a command outside the configure level."""
         return self.random.choice(
             [
                 lambda: f"resource {self.one('start', 'stop', 'manage', 'unmanage', 'promote', 'demote')} {self.id()}",
@@ -127,7 +127,7 @@ class CommandFuzzer(StatementFuzzer):
         )()
 
     def shown(self, form: str) -> str:
-        """Return the configuration as our own crm shows it."""
+        """Return the configuration as the simulated crm shows it."""
         with tempfile.TemporaryDirectory() as folder:
             return SimulatedCrm(self.cib, Path(folder)).run(("configure", "show", *form.split()), "").stdout
 
@@ -137,7 +137,7 @@ class CommandFuzzer(StatementFuzzer):
         statements = text.replace("\\\n", "\0").split("\n")[:-1]
         statements = [
             statement for statement in statements if not statement.startswith("xml")
-        ]  # in whose faults lxml speaks
+        ]  # Errors in xml statements come from lxml and are not reproduced.
         for _ in range(self.random.randint(1, 4)):
             if not statements:
                 break
@@ -196,9 +196,9 @@ def _words(line: str) -> tuple[str, ...]:
 
 
 def update_feature_set(text: str) -> str:
-    """Return the CIB with a feature set of this generation, as any running cluster would have it.
+    """Return the CIB with a current feature set, as a running cluster would have.
 
-    With a much older one, crm would store its changes in a form that cannot say that elements change places.
+    With a much older feature set, crm stores changes in a patch format that cannot express reordered elements.
     """
     return Cib.parse(text).with_root_attributes({"crm_feature_set": "3.16.1"}).text()
 
@@ -222,7 +222,7 @@ HOST = ("got no meta-data", "no such resource agent")
 
 
 def classify(comparison: CrmComparison) -> str:
-    """Classify the difference in a comparison; empty if there is none."""
+    """Classify the difference in a comparison, or return an empty string if there is none."""
     if comparison.crashed:
         return "the real crm crashed"
     if any(text in comparison.theirs.stderr for text in HOST):

@@ -1,8 +1,8 @@
 # ruff: noqa: W291
-"""Valid and invalid crm lines for every level, object kind and command that works on a file.
+"""Valid and invalid crm lines for every level, object kind, and command that works on a file.
 
-A line that begins with ``<`` is a dialogue instead: its pieces are typed one after the other at crm's prompt.
-What the real program does to a file and no other, or contradicts itself in, is not here but named in `NAMED`.
+A line that starts with ``<`` is an interactive session whose parts are entered in turn at crm's prompt. Cases in which
+the real program is inconsistent, or behaves differently on a file, are excluded and listed in `NAMED`.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ NAMED = {
     "ls": "leaves out no name but breaks rows where they do not divide by three",
     "resource cleanup and refresh": "crm_resource ends with a segmentation fault on a file without status",
 }
-"""Cases in which crm 4.4.1 crashes, is inconsistent or is nondeterministic, with what happens."""
+"""Cases in which crm 4.4.1 crashes or is inconsistent or nondeterministic, mapped to a description."""
 
 SHADOW = r"""
 configure property stonith-enabled=false

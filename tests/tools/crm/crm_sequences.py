@@ -23,14 +23,14 @@ CIB = """\
 
 @dataclass(frozen=True)
 class SequenceStep:
-    """One run of crm."""
+    """The arguments and standard input of a crm run."""
 
     arguments: tuple[str, ...]
     stdin: str = ""
 
 
 def calls(text: str) -> list[SequenceStep]:
-    """Return one call a line."""
+    """Parse each line of the text into a step."""
     return [SequenceStep(tuple(shlex.split(line))) for line in text.strip().splitlines()]
 
 

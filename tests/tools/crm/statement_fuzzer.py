@@ -42,7 +42,7 @@ SCORES = ("inf:", "-inf:", "100:", "0:", "mandatory:", "x:", "+5:", "")
 
 
 class StatementFuzzer:
-    """Generates mostly valid statements."""
+    """A generator of mostly valid statements."""
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)

@@ -1,4 +1,4 @@
-"""``crm cluster init``, ``join``, ``remove`` and ``crash_test``, and csync2, starting from bare servers."""
+"""Tests for ``crm cluster init``, ``join``, ``remove``, ``crash_test``, and csync2 on bare servers."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def list_nodes(session: Session, node: str = "ash") -> str:
 
 
 @pytest.mark.parametrize(("dialect", "options"), [("1.1", "-u"), ("1.1", "-U"), ("2.1", "-U"), ("3.0", "-i eth0")])
-def test_two_nodes_form_a_cluster_without_fencing(dialect: str, options: str) -> None:
+def test_two_nodes_form_cluster_without_fencing(dialect: str, options: str) -> None:
     session = bootstrap(options, dialect).fork()
     assert list_nodes(session) == "Online: [ ash elm ]"
     assert "stonith-enabled=false" in run(session, "elm", "crm configure show")
@@ -59,7 +59,7 @@ def test_join_adapts_quorum_and_timeouts_to_two_nodes() -> None:
     assert [word for word in expected.split() if word not in shown] == []
 
 
-def test_third_node_can_join_and_be_removed_for_good() -> None:
+def test_third_node_can_join_and_be_removed_permanently() -> None:
     session = bootstrap().fork()
     run(session, "oak", "ha-cluster-join -y -c 10.7.0.12")
     assert list_nodes(session) == "Online: [ ash elm oak ]"
@@ -73,14 +73,14 @@ def test_third_node_can_join_and_be_removed_for_good() -> None:
     run(session, "ash", f"grep -e oak {CONF} /etc/csync2/csync2.cfg", 1)
 
 
-def test_init_joins_further_nodes_with_diskless_sbd() -> None:
+def test_init_joins_additional_nodes_with_diskless_sbd() -> None:
     session = install().fork()
     run(session, "ash", "crm cluster init -y -S -N elm -N oak -A 10.7.0.50")
     assert list_nodes(session) == "Online: [ ash elm oak ]"
     assert "successfully fenced" in run(session, "ash", "crm cluster crash_test --fence-node oak")
 
 
-def test_stages_build_the_same_cluster() -> None:
+def test_init_stages_build_complete_cluster() -> None:
     session = install().fork()
     for stage in ("ssh", "csync2", "corosync", "sbd -s /dev/sde", "cluster", f"admin -A {VIP}"):
         run(session, "ash", f"crm cluster init -y {stage}")
@@ -89,7 +89,7 @@ def test_stages_build_the_same_cluster() -> None:
 
 
 @pytest.mark.parametrize("when", ["init", "later"])
-def test_quorum_device_keeps_a_single_node_quorate(when: str) -> None:
+def test_quorum_device_keeps_single_node_quorate(when: str) -> None:
     session = bootstrap("--qnetd-hostname oak" if when == "init" else "-u").fork()
     if when == "later":
         run(session, "ash", "crm cluster init qdevice -y --qnetd-hostname=oak")
@@ -118,13 +118,13 @@ def test_quorum_device_keeps_a_single_node_quorate(when: str) -> None:
         ("join -y -c nosuch", "unreachable"),
     ],
 )
-def test_mistakes_fail_before_anything_is_configured(line: str, message: str) -> None:
+def test_invalid_arguments_fail_before_any_change(line: str, message: str) -> None:
     session = install().fork()
     assert message in run(session, "ash", f"crm cluster {line}", 1)
     run(session, "ash", f"test -e {CONF}", 1)
 
 
-def test_terminal_asks_the_questions() -> None:
+def test_init_and_join_prompt_in_terminal() -> None:
     session = install().fork()
     first, second = Terminal(session, "ash"), Terminal(session, "elm")
     for reply in ("crm cluster init", "10.9.9.9", "", "", "y", "/dev/sdb1", "y", "y", VIP, "n"):
@@ -137,7 +137,7 @@ def test_terminal_asks_the_questions() -> None:
     assert "elm" in run(session, "ash", "sbd -d /dev/sdb1 list")
 
 
-def test_services_and_commands_on_all_nodes() -> None:
+def test_cluster_commands_apply_to_all_nodes() -> None:
     session = bootstrap().fork()
     assert "[elm]\nelm" in run(session, "ash", "crm cluster run 'uname -n'")
     run(session, "ash", "echo a > /etc/note; crm cluster copy /etc/note; echo b > /etc/note")
@@ -150,7 +150,7 @@ def test_services_and_commands_on_all_nodes() -> None:
     assert list_nodes(session) == "Online: [ ash elm ]"
 
 
-def test_crash_tests() -> None:
+def test_crash_test_triggers_restart_or_fencing() -> None:
     session = bootstrap().fork()
     assert "is restarted" in run(session, "ash", "crm cluster crash_test --kill-pacemakerd")
     session.settle()
@@ -175,7 +175,7 @@ def test_csync2_copies_changes_and_reports_conflicts() -> None:
     assert run(session, "elm", f"tail -n 1 {SBD}") == "# ours\n"
 
 
-def test_stonith_lists_the_plugins_of_cluster_glue() -> None:
+def test_stonith_lists_cluster_glue_plugins() -> None:
     session = install().fork()
     plugins = run(session, "ash", "stonith -L").split()
     assert ("external/sbd" in plugins, "fence_sbd" in plugins) == (True, False)

@@ -1,4 +1,4 @@
-"""crm on the tutorial's cluster: its output in each dialect, and the atomicity of its commands."""
+"""Tests for the output of crm in each dialect and the atomicity of its commands."""
 
 from __future__ import annotations
 
@@ -56,13 +56,13 @@ def recorded(step: str) -> tuple[int, str, str]:
     ],
 )
 def test_output_matches_recorded_cluster(cluster, line, step):
-    cluster.run("node1", "crm node standby node1")  # web was on node2 when these were recorded
+    cluster.run("node1", "crm node standby node1")  # The recordings were made with web on node2.
     cluster.settle()
     cluster.run("node1", "crm node online node1")
     assert crm(cluster, line) == recorded(step)
 
 
-def test_erase_is_refused_while_resources_run(cluster):
+def test_erase_is_rejected_while_resources_run(cluster):
     status, out, err = crm(cluster, "configure erase")
     assert (status, err) == (1, "ERROR: CIB erase aborted (nothing was deleted)\n")
     assert out.splitlines() == [
@@ -115,7 +115,7 @@ def test_dialect_1_1_checks_default_timeouts(old_cluster):
     )
 
 
-def test_names_may_be_shortened(cluster, old_cluster):
+def test_command_names_can_be_abbreviated(cluster, old_cluster):
     status, out, _ = crm(cluster, "conf sh web")
     assert status == 0
     assert out.splitlines() == [
@@ -149,14 +149,14 @@ def test_failed_command_changes_nothing(cluster, line):
     assert crm(cluster, "configure show xml") == before
 
 
-def test_lines_from_standard_input_are_committed_together(cluster):
+def test_stdin_lines_are_committed_together(cluster):
     text = "configure\\nprimitive a ocf:pacemaker:Dummy\\nprimitive b ocf:pacemaker:Dummy\\ngroup g a b\\n"
     result = cluster.run("node1", f"printf '{text}commit\\nquit\\n' | crm")
     assert result.exit == 0
     assert "group g a b" in crm(cluster, "configure show")[1]
 
 
-def test_without_a_cluster_there_is_no_configuration(cluster):
+def test_configure_show_fails_without_cluster(cluster):
     cluster.run("node1", "systemctl stop pacemaker")
     status, out, err = crm(cluster, "configure show")
     assert (status, out) == (1, "")
@@ -174,7 +174,7 @@ def test_unsupported_features_are_rejected(cluster):
     assert "not simulated by hasim" in err
 
 
-def test_every_command_has_its_help():
+def test_every_command_has_help():
     for path, level in list_levels():
         assert path == () or level.help
         for name, command in level.commands.items():
@@ -182,7 +182,7 @@ def test_every_command_has_its_help():
             assert "Usage:" in format_command_help(level, command)
 
 
-def test_a_shadow_is_tried_out_and_committed(cluster):
+def test_shadow_changes_apply_only_after_commit(cluster):
     assert crm(cluster, "cib new try")[0] == 0
     assert crm(cluster, "-c try configure property maintenance-mode=true")[0] == 0
     assert "maintenance-mode" not in crm(cluster, "configure show")[1]
@@ -211,7 +211,7 @@ def test_transition_is_saved_in_shadow_directory(old_cluster):
     assert old_cluster.run("node1", "crm cib list").stdout.split() == ["kept"]
 
 
-def test_cibstatus_does_not_change_the_cluster(cluster):
+def test_cibstatus_does_not_change_cluster(cluster):
     id_ = cluster.run("node1", "crm_node -l").stdout.split()[0]
     result = cluster.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
     assert result.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
@@ -253,8 +253,8 @@ def test_member_meta_attribute_overrides_group_unless_forced(cluster):
     assert "meta target-role=Stopped" in shown
 
 
-def test_ra_validate_runs_the_agent() -> None:
-    """``crm ra validate`` runs the agent here; one that cannot be asked is named."""
+def test_ra_validate_runs_agent() -> None:
+    """If validation is not simulated for an agent, the error names that agent."""
     session = Session("two-servers")
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=3").exit == 0
     assert session.run("node1", "crm ra validate ocf:pacemaker:Dummy op_sleep=x").exit == 1

@@ -1,4 +1,4 @@
-"""The real and the simulated crm produce the same CIB, output and exit status."""
+"""Tests that the real and the simulated crm produce the same CIB, output, and exit status."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ TOGETHER = 12
 
 
 def single_calls(text: str) -> Iterator[CrmCall]:
-    """Yield one call a line; a dialogue's pieces are its standard input."""
+    """Yield one call per line. The parts of an interactive session become its standard input."""
     for line in text.strip().split("\n"):
         if line.startswith("<"):
             yield CrmCall((), line[1:].replace("|", "\n") + "\n")
@@ -66,18 +66,18 @@ def test_sequences_match_real_crm(name, tmp_path):
 
 @pytest.mark.differential
 @pytest.mark.parametrize("seed", generate_seeds(8, first=1))
-def test_generated_statements_have_the_same_effect(seed, tmp_path):
+def test_generated_statements_match_real_crm(seed, tmp_path):
     assert differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""
 
 
 def verb(words: list[str]) -> str:
-    """Level and verb of a line."""
+    """Return the level and command of a line."""
     words = [word for word in words if not word.startswith("-")] or ["(options)"]
     return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib", "cibstatus") else words[0]
 
 
-def test_every_kind_of_command_is_covered():
-    """The number of commands by level and verb."""
+def test_differential_cases_include_at_least_800_commands():
+    """Print the number of commands by level and command name."""
     count: Counter[str] = Counter()
     for text in LINES.values():
         count.update(verb(line.lstrip("<").replace("|", " ").split()) for line in text.strip().split("\n"))
@@ -95,8 +95,8 @@ def test_every_kind_of_command_is_covered():
 @pytest.mark.differential
 @pytest.mark.unpublished
 @pytest.mark.parametrize("seed", generate_seeds(4, first=1))
-def test_generated_commands_on_recorded_cib(seed, tmp_path):
-    """A sample of the cases that ``python -m tests.tools.crm.command_fuzzer`` generates."""
+def test_generated_commands_on_recorded_cib_match_real_crm(seed, tmp_path):
+    """Run a sample of the cases that ``python -m tests.tools.crm.command_fuzzer`` generates."""
     require_shared("peer")
     mismatches = [
         comparison

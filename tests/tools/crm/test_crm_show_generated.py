@@ -1,4 +1,4 @@
-"""`crm configure show` against the real crm, on configurations generated from Pacemaker's schemas."""
+"""Tests that `crm configure show` matches the real crm on CIBs generated from Pacemaker's schemas."""
 
 from __future__ import annotations
 
@@ -16,13 +16,14 @@ CALLS = (CrmCall(("configure", "show")), CrmCall(("configure", "show", "xml")))
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", list_schemas())
 def test_show_matches_real_crm(schema, tmp_path):
-    """Elements and attributes as the schema allows them, sparse and dense."""
+    """Both sparse and dense configurations are generated."""
     require_program("crm")
     mismatches: list[CrmComparison] = []
     faults: Counter[str] = Counter()
     for seed, fill in zip(generate_seeds(3), (0.2, 0.5, 0.2), strict=True):
         for comparison in compare_calls(generate_cib(schema, seed, fill), CALLS, tmp_path):
-            if "does not conform" in comparison.theirs.stderr:  # two of the oldest schemas allow what cibadmin does not
+            # Two of the oldest schemas allow content that cibadmin rejects.
+            if "does not conform" in comparison.theirs.stderr:
                 continue
             if has_crashed(comparison.theirs):
                 assert find_crash_site(comparison.theirs), comparison.theirs.stderr
@@ -35,7 +36,6 @@ def test_show_matches_real_crm(schema, tmp_path):
 
 @pytest.mark.differential
 def test_fork_server_matches_fresh_process(tmp_path):
-    """The fork server gives the same results as a freshly started crm."""
     import subprocess
 
     program = require_program("crm")
@@ -44,7 +44,7 @@ def test_fork_server_matches_fresh_process(tmp_path):
         "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
         "HOME": str(tmp_path),
         "CIB_file": str(tmp_path / "cib.xml"),
-        "PYTHONUNBUFFERED": "1",  # what crm says and what its tools print, in the order of a terminal
+        "PYTHONUNBUFFERED": "1",  # Interleave the output of crm and its subprocesses as a terminal would.
     }
     for arguments in (("configure", "show"), ("configure", "show", "nosuch"), ("resource", "list"), ("nosuch",)):
         done = subprocess.run(

@@ -1,6 +1,6 @@
 """Seeded random mutations of a CIB's structure.
 
-`changed(text, seed)` makes up to eight changes, each of which leaves a CIB that Pacemaker could hold.
+`changed(text, seed)` applies up to eight changes, each of which keeps the CIB valid.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ __all__ = ["changed"]
 
 
 def changed(text: str, seed: int, most: int = 8) -> str:
-    """Return a CIB with some changes."""
+    """Return the CIB with random changes applied."""
     draft = MutableCib(text, seed)
     for _ in range(draft.random.randint(1, most)):
         draft.one(*draft.one(configuration.CHANGES, status.CHANGES))(draft)

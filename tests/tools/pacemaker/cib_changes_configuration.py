@@ -358,7 +358,7 @@ def add_template(draft: MutableCib) -> None:
     user.set("template", created.get("id", ""))
 
 
-# constraints
+# Constraints
 
 
 def add_location(draft: MutableCib) -> None:
@@ -541,7 +541,7 @@ def add_ticket(draft: MutableCib) -> None:
                     state.set(key, draft.one(*values))
 
 
-# rarer sections
+# Less common sections
 
 
 def add_topology(draft: MutableCib) -> None:

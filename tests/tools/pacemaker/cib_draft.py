@@ -32,7 +32,7 @@ class MutableCib:
         """Return the document."""
         return ET.tostring(self.root, encoding="unicode") + "\n"
 
-    # chance
+    # Random choices
 
     def one(self, *values: Value) -> Value:
         """Choose one of the values."""
@@ -46,11 +46,11 @@ class MutableCib:
         """Return True with this probability."""
         return self.random.random() < chance
 
-    # parts
+    # Accessors
 
     @property
     def configuration(self) -> ET.Element:
-        """The configuration."""
+        """The configuration section."""
         return self.part(self.root, "configuration")
 
     @property
@@ -71,11 +71,11 @@ class MutableCib:
         return match
 
     def resources(self, *tags: str) -> list[ET.Element]:
-        """Return all resources of these kinds (of every kind for none), at any depth."""
+        """Return the resources with the given tags at any depth, or all resources if no tag is given."""
         return [element for element in self.section("resources").iter() if element.tag in (tags or RESOURCES)]
 
     def parent(self, element: ET.Element) -> ET.Element:
-        """Return the element that holds another."""
+        """Return the parent of an element."""
         return next(candidate for candidate in self.root.iter() if element in list(candidate))
 
     def nodes(self) -> list[ET.Element]:
@@ -110,17 +110,17 @@ class MutableCib:
             if (candidate := f"{stem}-{self._counter}") not in taken:
                 return candidate
 
-    # making
+    # Mutators
 
     def add(self, parent: ET.Element, tag: str, **attributes: str) -> ET.Element:
-        """Return a new child; `_` in the names of attributes stands for `-`, and an id is given unless there is one."""
+        """Append and return a child, generating an ID if needed. Underscores in attribute names become hyphens."""
         values = {name.rstrip("_").replace("_", "-"): value for name, value in attributes.items()}
         if "id" not in values:
             values = {"id": self.new_id(tag.replace("_", "-")), **values}
         return ET.SubElement(parent, tag, values)
 
     def set_pair(self, owner: ET.Element, tag: str, name: str, value: str) -> None:
-        """Set a name/value pair in the first set of that kind of an owner; the set is made where it is absent."""
+        """Set a name/value pair in the owner's first set with the given tag, creating the set if necessary."""
         match = owner.find(tag)
         if match is None or match.get("id-ref"):
             match = ET.Element(tag, {"id": self.new_id(f"{owner.get('id') or owner.tag}-{tag}")})

@@ -14,7 +14,7 @@ _ATTRIBUTES = ("rack", "standby", "maintenance", "stonith-enabled", "cpu", "ping
 
 
 def draw(seed: int, length: int = 6) -> list[str]:
-    """Return a sequence of commands; the same seed gives the same one."""
+    """Generate the command sequence for a seed."""
     drawer = _CommandLineFuzzer(Random(seed))
     return [drawer.command() for _ in range(length)]
 
@@ -49,7 +49,7 @@ class _CommandLineFuzzer:
     def _parameter(self) -> str:
         name, kind = self.one(_PARAMETERS), self.one((" -m", "", " -z"))
         value = self.one(("Stopped", "Started", "false", "bad"))
-        if name == "is-managed":  # 2.1.5 takes any other word for false, 3.0 (which decides here) for the default
+        if name == "is-managed":  # 2.1.5 treats an invalid value as false, whereas 3.0 uses the default.
             value = self.one(("true", "false"))
         verb = self.one((f"-p {name}{kind} -v {value}", f"-d {name}{kind}", f"-g {name}{kind}"))
         ending = self.maybe(0.15, "-f") + self.maybe(0.1, "-s set1") + self.maybe(0.1, "-Q")

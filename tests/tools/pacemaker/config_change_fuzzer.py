@@ -54,7 +54,7 @@ def _with_value(cib: Cib, holder: Element, tag: str, set_id: str, name: str, val
 
 
 class ConfigChangeFuzzer:
-    """Generates changes. Each method returns a changed configuration, or the same one if it does not apply."""
+    """A generator of changes. Each method returns a changed CIB, or the same CIB if it does not apply."""
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)

@@ -1,4 +1,4 @@
-"""A cluster with a fence device."""
+"""Helpers that create a cluster with a fence device."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ location la apc 50: node1
 
 
 def cluster(dialect: str = "2.1") -> Session:
-    """Two nodes and a power switch."""
+    """Return a settled two-node cluster with a power switch."""
     session = Session("two-servers", dialect=dialect, start="2026-11-23T02:00:00+00:00")
     session.write("node1", "/root/conf.crm", CONF)
     session.run("node1", "crm configure load update /root/conf.crm")

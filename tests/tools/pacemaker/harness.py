@@ -15,7 +15,7 @@ from hasim.tools.common.cib_file import CibFile, MemoryFiles
 from tests.support import oracle_cache, require_program
 
 NOW = 1_588_498_631
-"""Sun May  3 09:37:11 2020 UTC."""
+"""The time of the tests, 2020-05-03 09:37:11 UTC, in epoch seconds."""
 
 _IDS = {"node1": "3232235721", "node2": "3232235722"}
 _PRIMITIVES = {
@@ -87,7 +87,7 @@ def _state(node: str, active: tuple[str, ...], failures: int, failed_at: int) ->
 def tutorial_cib(
     *, web_on: str = "node1", httpd_runs: bool = True, failures: int = 0, failed_at: int = 0, versions: bool = True
 ) -> str:
-    """Return the tutorial's cluster: group web, cloned ping; `failures` of httpd happened on node1."""
+    """Return the tutorial's CIB, with the group web, a ping clone, and `failures` failures of httpd on node1."""
     options = {"no-quorum-policy": "ignore", "stonith-enabled": "false"}
     if versions:
         options |= {"dc-version": "1.1.21-1.el7-f14e36f", "cluster-infrastructure": "corosync"}
@@ -127,7 +127,7 @@ class ToolResult:
 
 
 class FakeLiveCluster(CibFile):
-    """A CIB file that claims to be a live cluster; requests to controllers are answered after `delay` seconds."""
+    """A CIB file that acts as a live cluster and answers controller requests after `delay` seconds."""
 
     live = True  # type: ignore[assignment]
 
@@ -160,7 +160,7 @@ class FakeLiveCluster(CibFile):
 
 
 def run(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int = NOW) -> ToolResult:
-    """Run one of hasim's programs on a CIB."""
+    """Run a simulated program on a CIB."""
     name, *arguments = shlex.split(line)
     access = cib if isinstance(cib, CibFile) else CibFile(cib)
     out: list[str] = []
@@ -186,9 +186,9 @@ def _undated(text: str) -> str:
 
 
 def compare_with_real(line: str, file: Path, *, cib_changes: bool = True) -> None:
-    """Run a command through the real tool and through hasim on the same file; output, status and CIB must agree.
+    """Assert that the real and the simulated tool produce the same output, exit status, and CIB.
 
-    `file` is changed by the real tool. Standard error is not compared: it holds dumps of the CIB and usage texts.
+    The real tool modifies `file`. Standard error is not compared, because it contains CIB dumps and usage text.
     """
     name, *arguments = shlex.split(line)
     before = file.read_text(encoding="utf-8")

@@ -1,4 +1,4 @@
-"""crm_attribute, crm_standby, crm_failcount and daemon queries, compared with the real tools."""
+"""Tests for crm_attribute, crm_standby, crm_failcount, and daemon queries."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ SEQUENCES = {
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_sequence_as_in_the_real_programs(name: str, tmp_path: Path) -> None:
+def test_sequence_matches_real_tools(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
     file.write_text(tutorial_cib(failures=2, failed_at=NOW - 60), encoding="utf-8")
     for line in SEQUENCES[name]:
@@ -97,13 +97,13 @@ def test_failcount_matches_whole_names_and_intervals(options: str, count: int) -
     assert run(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
 
 
-def test_failcount_defaults_to_the_local_node() -> None:
+def test_failcount_defaults_to_local_node() -> None:
     session = Session("tutorial")
     session.kill("httpd")
     assert [session.run(node, "crm_failcount -q -G -r httpd").stdout for node in session.nodes] == ["1\n", "0\n"]
 
 
-def test_missing_attribute_message_per_dialect() -> None:
+def test_missing_attribute_message_depends_on_dialect() -> None:
     text = "Error performing operation: No such device or address\n"
     assert run("crm_attribute -n nix", tutorial_cib(), Dialect.V1_1).err == text
     assert run("crm_attribute -n nix", tutorial_cib()).err == f"crm_attribute: {text}"

@@ -1,4 +1,4 @@
-"""Node tags, a CIB on standard input and simulations on a shadow CIB, compared with the real tools."""
+"""Tests for node tags, reading a CIB from standard input, and simulating on a shadow CIB."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ CASES = [
 
 
 @pytest.mark.parametrize(("line", "expected"), CASES)
-def test_simulated_tools(line: str, expected: str) -> None:
+def test_simulated_tools_print_expected_output(line: str, expected: str) -> None:
     session = Session("two-servers")
     session.write("node1", "/root/cib.xml", CIB)
     assert session.run("node1", line).stdout == expected
@@ -48,7 +48,7 @@ def test_simulated_tools(line: str, expected: str) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize(("line", "expected"), CASES)
-def test_real_tools(line: str, expected: str, tmp_path: Path) -> None:
+def test_real_tools_print_expected_output(line: str, expected: str, tmp_path: Path) -> None:
     require_program("crm_mon")
     (tmp_path / "cib.xml").write_text(CIB, encoding="utf-8")
     done = subprocess.run(["bash", "-c", line], cwd=tmp_path, capture_output=True, text=True, check=False)

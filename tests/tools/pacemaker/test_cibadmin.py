@@ -1,4 +1,4 @@
-"""cibadmin and its XPath subset, compared with the real tool."""
+"""Tests for cibadmin and its XPath subset."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ SEQUENCES = {
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_sequence_as_in_the_real_program(name: str, tmp_path: Path) -> None:
+def test_sequence_matches_real_cibadmin(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
     file.write_text(tutorial_cib(), encoding="utf-8")
     for arguments in SEQUENCES[name]:
@@ -96,16 +96,16 @@ def test_xpath_selects_in_document_order(expression: str, ids: list[str]) -> Non
 
 
 @pytest.mark.parametrize("expression", ["//b[", "//", "b[@x=']", "nosuch()", ""])
-def test_invalid_xpath_is_an_error(expression: str) -> None:
+def test_invalid_xpath_raises(expression: str) -> None:
     with pytest.raises(XPathError):
         select(TREE, expression)
 
 
-def test_a_number_names_no_elements() -> None:
+def test_numeric_xpath_selects_no_elements() -> None:
     assert select(TREE, "count(//b)") == []
 
 
-def test_a_failed_change_leaves_the_cib_as_it_was() -> None:
+def test_failed_change_leaves_cib_unchanged() -> None:
     line = """cibadmin -C -o constraints -X '<rsc_location id="l" rsc="nosuch" node="node1" score="1"/>'"""
     ran = run(line, tutorial_cib())
     assert (ran.status, ran.cib) == (78, parse_xml(tutorial_cib()))

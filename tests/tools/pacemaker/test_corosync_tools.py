@@ -1,4 +1,4 @@
-"""The corosync tools print what the real ones printed."""
+"""Tests that the output of the Corosync tools matches recordings of the real tools."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.clusters import after, fault, kill_daemon, servers
 
 
 def say(world: World, line: str, node: str = "node1") -> CommandResult:
-    """Return the output of a line on a node."""
+    """Run a command line on a node and return the result."""
     return run_line(Simulation(world), node, line)
 
 
@@ -26,7 +26,7 @@ def masked(text: str) -> list[str]:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_quorumtool_of_two_nodes_as_recorded() -> None:
+def test_quorumtool_with_two_nodes_matches_recording() -> None:
     recorded = require_shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
     answer = say(servers(), "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded)
@@ -35,7 +35,7 @@ def test_quorumtool_of_two_nodes_as_recorded() -> None:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
+def test_quorumtool_on_lone_node_matches_recording() -> None:
     recorded = require_shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text(
         encoding="utf-8"
     )
@@ -64,7 +64,7 @@ def test_tools_report_missing_corosync() -> None:
     assert say(world, "corosync-cmapctl").stderr == "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n"
 
 
-def test_cfgtool_in_dialect_1_1() -> None:
+def test_cfgtool_prints_ring_status_in_dialect_1_1() -> None:
     assert say(servers(Dialect.V1_1), "corosync-cfgtool -s").stdout == (
         "Printing ring status.\nLocal node ID 3232235721\nRING ID 0\n"
         "\tid\t= 192.168.0.201\n\tstatus\t= ring 0 active with no faults\n"
@@ -72,7 +72,7 @@ def test_cfgtool_in_dialect_1_1() -> None:
 
 
 def test_cfgtool_lists_nodes_without_knet() -> None:
-    """As Corosync 3.1.7 does it: "addr" is the last other node's, and ``-n`` leaves out who does not answer."""
+    """As in Corosync 3.1.7, "addr" is the address of the last peer, and ``-n`` omits unreachable nodes."""
     head = "Local node ID 3232235721, transport udp\n"
     link = "LINK ID 0 \n\taddr\t= 192.168.0.202\n"
     lines = "\tstatus:\n\t\tnodeid: 3232235721:\tlocalhost\n\t\tnodeid: 3232235722:\t"
@@ -86,7 +86,7 @@ def test_cfgtool_lists_nodes_without_knet() -> None:
     assert say(complete, "corosync-cmapctl -g nodelist.local_node_pos", "node2").stdout.endswith("= 1\n")
 
 
-def test_cmapctl_counts_joins_and_remembers_who_left() -> None:
+def test_cmapctl_shows_join_count_and_member_status() -> None:
     world = after(servers(), fault("power-off", node="node2"))
     lines = say(world, "corosync-cmapctl | grep members.3232235722").stdout.splitlines()
     assert "runtime.members.3232235722.status (str) = left" in lines
@@ -96,11 +96,11 @@ def test_cmapctl_counts_joins_and_remembers_who_left() -> None:
     assert "runtime.members.3232235722.join_count (u32) = 2" in lines
 
 
-def test_cmapctl_shows_the_configuration() -> None:
+def test_cmapctl_shows_configuration() -> None:
     assert say(servers(), "corosync-cmapctl -g totem.token").stdout == "totem.token (u32) = 1000\n"
 
 
-def test_keygen_writes_a_key_of_mode_0400() -> None:
+def test_keygen_writes_key_with_mode_0400() -> None:
     sim = Simulation(servers(Dialect.V1_1))
     answer = run_line(sim, "node1", "corosync-keygen -l")
     assert answer.stdout == (
@@ -112,14 +112,14 @@ def test_keygen_writes_a_key_of_mode_0400() -> None:
     assert (entry.mode, len(entry.content)) == (0o400, 128)
 
 
-def test_new_expected_votes_count_at_once() -> None:
+def test_new_expected_votes_apply_immediately() -> None:
     sim = Simulation(servers())
     run_line(sim, "node1", "corosync-quorumtool -e 3")
     text = run_line(sim, "node2", "corosync-quorumtool").stdout
     assert "Expected votes:   3" in text
 
 
-def test_expected_votes_that_would_lose_quorum_are_refused() -> None:
+def test_expected_votes_that_would_lose_quorum_are_rejected() -> None:
     sim = Simulation(servers())
     answer = run_line(sim, "node1", "corosync-quorumtool -e 5")
     assert ("Unable to set expected votes: CS_ERR_INVALID_PARAM\n", 1) == (answer.stderr, answer.exit)

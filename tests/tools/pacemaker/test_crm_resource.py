@@ -1,4 +1,4 @@
-"""crm_resource on a file and on a live cluster, compared with the real tool."""
+"""Tests for crm_resource on a CIB file and on a live cluster."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ SEQUENCES = {
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_sequence_as_in_the_real_program(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_sequence_matches_real_crm_resource(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     file = tmp_path / "cib.xml"
     file.write_text(tutorial_cib(), encoding="utf-8")
     for arguments in SEQUENCES[name]:
@@ -124,14 +124,14 @@ WARNING = (
 )
 
 
-def test_forced_move_warning_stream_per_dialect() -> None:
+def test_forced_move_warning_stream_depends_on_dialect() -> None:
     """1.1 writes the warning to standard error, later releases to standard output."""
     old = run("crm_resource -M -r web -N node2 -f", tutorial_cib(), Dialect.V1_1)
     new = run("crm_resource -M -r web -N node2 -f", tutorial_cib())
     assert (old.out, old.err, new.out, new.err) == ("", WARNING, WARNING, "")
 
 
-def test_promoted_role_name_per_dialect() -> None:
+def test_promoted_role_name_depends_on_dialect() -> None:
     roles = {}
     for dialect in Dialect:
         after = run("crm_resource -B -r web -N node2 --promoted", tutorial_cib(), dialect).cib
@@ -139,7 +139,7 @@ def test_promoted_role_name_per_dialect() -> None:
     assert roles == {Dialect.V1_1: ["Master"], Dialect.V2_1: ["Promoted"], Dialect.V3_0: ["Promoted"]}
 
 
-def test_cleanup_asks_the_controller_only_where_something_failed() -> None:
+def test_cleanup_deletes_history_only_for_failed_resources() -> None:
     live = FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60))
     ran = run("crm_resource -C -r httpd -N node1", live)
     assert ran.out == (
@@ -149,12 +149,12 @@ def test_cleanup_asks_the_controller_only_where_something_failed() -> None:
     assert live.requests == ["clear vip node1 None None", "clear httpd node1 None None", "delete httpd node1"]
 
 
-def test_cleanup_of_a_healthy_resource_waits_for_nobody() -> None:
+def test_cleanup_of_healthy_resource_waits_for_no_replies() -> None:
     ran = run("crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib()))
     assert ran.out == "Cleaned up vip on node1\nCleaned up httpd on node1\n"
 
 
-def test_old_cleanup_counts_the_greeting_of_the_controller() -> None:
+def test_cleanup_in_1_1_counts_controller_hello_as_reply() -> None:
     ran = run(
         "crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60)), Dialect.V1_1
     )
@@ -170,7 +170,7 @@ def test_refresh_covers_all_resources_and_prints_each_reply() -> None:
     assert ran.out == f"Cleaned up vip on node1\nCleaned up httpd on node1\n{replies}"
 
 
-def test_reply_that_never_comes_ends_after_a_minute() -> None:
+def test_missing_reply_times_out_after_60_seconds() -> None:
     ran = run("crm_resource -R -r vip -N node1 -f", FakeLiveCluster(tutorial_cib(), delay=1e9))
     assert (ran.err, ran.status) == ("No messages received in 60 seconds\n", 1)
 
@@ -185,19 +185,19 @@ def test_reply_that_never_comes_ends_after_a_minute() -> None:
         (["3232235721", "3232235722"], ["3232235722", "3232235721"]),
     ],
 )
-def test_nodes_come_in_the_order_of_the_real_hash_table(ids: list[str], order: list[str]) -> None:
-    """Orders seen in what the real crm_resource printed."""
+def test_node_order_matches_real_hash_table(ids: list[str], order: list[str]) -> None:
+    """The expected orders come from the output of the real crm_resource."""
     nodes = [Node(id, f"n{id}", position=position) for position, id in enumerate(ids)]
     assert [node.id for node in sort_in_hash_order(nodes, lambda node: node.id, as_list=True)] == order
 
 
-def test_running_on_names_nodes() -> None:
+def test_find_active_nodes_returns_node_names() -> None:
     cib = Cib.parse(tutorial_cib())
     nodes = [find_active_nodes(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
     assert nodes == [["node1"], ["node2", "node1"], []]
 
 
-def test_move_removes_only_the_ban_on_its_target() -> None:
+def test_move_removes_only_ban_on_target() -> None:
     cluster = FakeLiveCluster(tutorial_cib())
     for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
         assert run(f"crm_resource -r web {options}", cluster).status == 0

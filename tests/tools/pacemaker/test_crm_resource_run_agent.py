@@ -1,4 +1,4 @@
-"""Running agents directly with crm_resource --validate and --force-*."""
+"""Tests for running agents directly with crm_resource --validate and --force-*."""
 
 from __future__ import annotations
 
@@ -42,10 +42,10 @@ LINES = (
 
 @pytest.mark.differential
 def test_agent_output_matches_real_tool(tmp_path: Path) -> None:
-    """The real Dummy keeps its state in a file of the test, and leaves nothing behind."""
+    """The real Dummy agent keeps its state file in the temporary directory."""
     text = CIB.format(folder=tmp_path)
     (tmp_path / "cib.xml").write_text(text, encoding="utf-8")
-    session = Session("two-servers", dialect="2.1", cib=text)  # without fencing nothing is started by the cluster
+    session = Session("two-servers", dialect="2.1", cib=text)  # The cluster starts nothing without a fence device.
     session.run("node1", f"mkdir -p {tmp_path}")
     for line in LINES:
         done = subprocess.run(
@@ -77,7 +77,7 @@ def test_force_start_ignores_active_instance_elsewhere() -> None:
     assert session.world.machines["node2"].processes.find_by_name("httpd")
 
 
-def test_dialect_1_1_messages() -> None:
+def test_force_check_uses_legacy_message_in_1_1() -> None:
     session = Session("tutorial", dialect="1.1")
     result = session.run("node2", "crm_resource --force-check -r httpd")
     assert result.stdout == "Operation monitor for httpd (ocf:heartbeat:apache) returned: 'not running' (7)\n"

@@ -1,4 +1,4 @@
-"""crm_verify: verdicts and what they are based on, also against the real program."""
+"""Tests for the diagnostics and exit statuses of crm_verify."""
 
 from __future__ import annotations
 
@@ -90,8 +90,8 @@ def test_non_cib_input_is_rejected():
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_no_configuration_of_the_suite_is_refused_wrongly():
-    """These are all accepted by the real program."""
+def test_regression_suite_configurations_pass_validation():
+    """The real program accepts all of these configurations."""
     mismatches = []
     for path in list_recordings("peer", "xml/*.xml")[::5]:
         lines, _ = verify_configuration(Cib.parse(path.read_text(encoding="utf-8")), Dialect.V2_1)

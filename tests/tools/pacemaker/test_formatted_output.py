@@ -1,4 +1,4 @@
-"""The XML output of the tools on a live cluster conforms to the real tools' schema."""
+"""Tests that the XML output of the tools conforms to Pacemaker's API schema."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def faults(texts: list[str]) -> list[str]:
     """Return the schema errors of each document."""
     if not SCHEMA.exists():
         pytest.skip("the schema of formatted output is absent")
-    require_program("crm")  # which brings the library that can check
+    require_program("crm")  # crm depends on lxml, which does the validation.
     command = ["/usr/bin/python3", "-c", CHECKER, str(SCHEMA)]
     done = subprocess.run(command, input=json.dumps(texts), capture_output=True, text=True, check=True)
     errors = json.loads(done.stdout)
@@ -62,7 +62,7 @@ def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple
     assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
 
 
-def test_fencing_history_xml() -> None:
+def test_fencing_history_xml_lists_events_and_devices() -> None:
     session = cluster()
     session.run("node1", "stonith_admin -B node2")
     past, last, devices = documents(session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L")
@@ -72,7 +72,7 @@ def test_fencing_history_xml() -> None:
     assert '<item name="device">apc</item>' in devices
 
 
-def test_daemon_queries_xml() -> None:
+def test_daemon_queries_support_xml_output() -> None:
     session = Session("tutorial", start="2026-11-23T02:00:00+00:00")
     dc, state, launcher = documents(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
     assert '<dc node_name="node1"/>' in dc

@@ -1,4 +1,4 @@
-"""stonith_admin and crm_mon's sections about fencing: the texts of the real tools, recorded on a real cluster."""
+"""Tests for stonith_admin and the fencing sections of crm_mon, based on output from a real cluster."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from hasim.session import Session
 from tests.tools.pacemaker.fenced_cluster import cluster
 
 
-def test_devices() -> None:
+def test_stonith_admin_lists_and_queries_devices() -> None:
     session = cluster()
     for node in ("node1", "node2"):
         assert session.run(node, "stonith_admin -L").stdout == "apc\n1 fence device found\n"
@@ -19,7 +19,7 @@ def test_devices() -> None:
     assert session.run("node1", "stonith_admin -Q nope").exit == 105
 
 
-def test_fencing_history() -> None:
+def test_fencing_history_is_listed_and_cleaned_up() -> None:
     session = cluster()
     assert session.run("node1", "stonith_admin -H '*'").stdout == "0 events found\n"
     assert session.run("node1", "stonith_admin -h node2").stdout == "Node node2 has never been fenced\n"
@@ -49,7 +49,7 @@ def section(screen: str, title: str) -> list[str]:
     return parts[0].splitlines()[1:] if parts else []
 
 
-def test_crm_mon_shows_what_is_pending_and_with_m_what_was_done() -> None:
+def test_crm_mon_shows_pending_fencing_and_history() -> None:
     session = cluster()
     session.fault("power-off", node="node2")
     session.wait(4)
@@ -68,7 +68,7 @@ def test_crm_mon_shows_what_is_pending_and_with_m_what_was_done() -> None:
     assert "@node1 successful at 2026-11-23 02:00:" in done
 
 
-def test_failures_and_manual_confirmation() -> None:
+def test_failed_fencing_can_be_confirmed_manually() -> None:
     session = cluster()
     session.fault("host-down", host="192.168.0.250")
     session.fault("power-off", node="node2")
@@ -87,7 +87,7 @@ def test_failures_and_manual_confirmation() -> None:
     assert section(screen, "Fencing History:")[0].startswith("  * turning off of node2 by a human for stonith_admin.")
 
 
-def test_a_node_may_have_itself_fenced_by_another() -> None:
+def test_node_can_request_own_fencing() -> None:
     session = cluster()
     result = session.run("node1", "stonith_admin -B node1")
     assert result.exit == 255
@@ -97,7 +97,7 @@ def test_a_node_may_have_itself_fenced_by_another() -> None:
     assert "@node1 successful" in line
 
 
-def test_crm_node_fence() -> None:
+def test_crm_node_fence_reboots_node() -> None:
     session = cluster()
     result = session.run("node1", "crm -F node fence node2")
     assert (result.stdout, result.stderr, result.exit) == ("", "", 0)
@@ -105,7 +105,7 @@ def test_crm_node_fence() -> None:
     assert "reboot of node2 successful" in session.run("node1", "stonith_admin -H node2").stdout
 
 
-def test_legacy_format() -> None:
+def test_fencing_history_uses_legacy_format_in_1_1() -> None:
     session = cluster("1.1")
     session.fault("power-off", node="node2")
     session.settle()
@@ -113,7 +113,7 @@ def test_legacy_format() -> None:
     assert "\nFencing History:\n* reboot of node2 successful: delegate=node1, client=crmd." in screen
 
 
-def test_without_a_cluster() -> None:
+def test_stonith_admin_fails_without_cluster() -> None:
     session = Session("bare")
     assert session.run("node1", "stonith_admin -L").exit == 127
     session = cluster()
@@ -127,7 +127,7 @@ def test_without_a_cluster() -> None:
     assert session.run("node1", "stonith_admin").exit == 64
 
 
-def test_a_device_that_does_not_answer_and_a_fencer_that_died() -> None:
+def test_unreachable_device_and_fencer_crash_are_listed_as_failures() -> None:
     session = cluster()
     session.fault("host-down", host="192.168.0.250")
     session.wait(70)

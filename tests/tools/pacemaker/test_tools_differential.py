@@ -1,4 +1,4 @@
-"""The low-level tools: the same sequences through the real ones and through hasim's, on the same file."""
+"""Tests that the real and the simulated low-level tools behave identically on the same CIB file."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def play(sequence: list[str], tmp_path: Path) -> None:
         for part in sorted(theirs.differing(simulated) - accepted(line, theirs)):
             assert (line, getattr(simulated, part)) == (line, getattr(theirs, part)), part
         if theirs.differing(simulated) & {"cib"}:
-            break  # from here on the two work on different CIBs
+            break  # The CIBs have diverged, so later commands are not comparable.
 
 
 @pytest.mark.differential
@@ -60,8 +60,8 @@ def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> Non
     play(draw(seed), tmp_path)
 
 
-def test_sequence_coverage(capsys: pytest.CaptureFixture[str]) -> None:
-    """At least 200 sequences, and each tool has some; the numbers are printed."""
+def test_sequences_are_numerous_and_unique(capsys: pytest.CaptureFixture[str]) -> None:
+    """Print the number of commands per tool as well."""
     drawn = [draw(seed) for seed in generate_seeds(DRAWN)]
     listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]
     counted = Counter(line.split()[0] for sequence in listed for line in sequence)
@@ -74,7 +74,7 @@ def test_sequence_coverage(capsys: pytest.CaptureFixture[str]) -> None:
     assert min(counted.values()) >= 1
 
 
-def test_differences_are_few_and_named() -> None:
+def test_known_differences_are_few_and_uniquely_named() -> None:
     names = [difference.name for difference in DIFFERENCES]
     assert len(names) == len(set(names)) <= 12
 

@@ -1,6 +1,6 @@
 """Known cases in which the 2.1.5 tools crash, are inconsistent or depend on the host, and hasim deviates.
 
-Each is a named rule. Matching commands still run, but the parts that the rule excuses are not compared.
+Each is a named rule. Matching commands still run, but the parts that the rule excludes are not compared.
 """
 
 from __future__ import annotations
@@ -22,13 +22,13 @@ class ToolOutcome:
     cib: object
 
     def differing(self, other: ToolOutcome) -> set[str]:
-        """Return the parts in which two outcomes are not the same."""
+        """Return the names of the parts that differ between two outcomes."""
         return {part for part in ("status", "out", "err", "cib") if getattr(self, part) != getattr(other, part)}
 
 
 @dataclass(frozen=True, slots=True)
 class ToolDifference:
-    """A rule that matches commands and real outcomes, and names the parts that it excuses."""
+    """A rule that matches commands and real outcomes, and names the parts to exclude from comparison."""
 
     name: str
     holds: Callable[[str, ToolOutcome], bool]
@@ -41,31 +41,31 @@ def _command(pattern: str) -> Callable[[str, ToolOutcome], bool]:
 
 EVERYTHING = frozenset({"status", "out", "err", "cib"})
 DIFFERENCES = (
-    # The program is killed by a signal once it has done its work, or before it has said anything.
+    # The real tool crashes, either after making its changes or before printing anything.
     ToolDifference(
         "cleanup-of-a-file-crashes", lambda line, real: real.status in (-11, 139), frozenset({"status", "err"})
     ),
-    # Its own usage text, worded by each project for itself.
+    # The usage text is worded differently.
     ToolDifference("usage-texts", lambda line, real: "Usage" in real.out + real.err, frozenset({"out", "err"})),
-    # It waits for a cluster that is not there, loses the CIB it works on, and cannot write it back.
+    # The real tool waits for a nonexistent cluster, loses its working CIB, and cannot write it back.
     ToolDifference("restart-on-a-file", _command("crm_resource --restart -r vip$"), EVERYTHING),
-    # "id=(null)" for an id that was given, even where there is nothing of it to delete.
+    # The real tool prints "id=(null)" for an explicit ID, even if there is nothing to delete.
     ToolDifference(
         "id-of-a-pair-is-not-told", _command("crm_resource -p .* -i |crm_attribute .*-D.* -i "), frozenset({"out"})
     ),
-    # Text that is no XML is read as far as it goes; hasim refuses it.
+    # The real tool parses malformed XML as far as it can, whereas hasim rejects it.
     ToolDifference("broken-xml-is-read", _command("-X '<primitive'$"), EVERYTHING),
-    # An element that is created on the way changes the configuration, but counts as a change of the status.
+    # The real tool counts an element created by --allow-create as a status change.
     ToolDifference(
         "created-by-modify-is-no-new-epoch", _command("cibadmin -M (-c|--allow-create) "), frozenset({"cib"})
     ),
-    # The scheduler's log beside the verdict: hasim tells each finding once, and no failed operations.
+    # The real tool prints the full scheduler log. hasim reports each finding once and omits failed operations.
     ToolDifference("verify-writes-the-whole-log", _command("crm_verify .*VV"), frozenset({"err"})),
-    # The agents and standards that are installed on this host.
+    # The output depends on the agents and standards installed on the host.
     ToolDifference("agents-of-the-host", _command("--list-(standards|agents|ocf)"), frozenset({"out"})),
 )
 
 
 def accepted(line: str, real: ToolOutcome) -> set[str]:
-    """Return the parts of an outcome that a difference excuses."""
+    """Return the parts of an outcome that known differences exclude from comparison."""
     return {part for difference in DIFFERENCES if difference.holds(line, real) for part in difference.parts}

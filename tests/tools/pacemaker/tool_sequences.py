@@ -1,6 +1,6 @@
-"""Command lines for the low-level tools: sequences that are typed on one CIB file, one after the other.
+"""Command sequences for the low-level tools, each of which runs on a single CIB file.
 
-Each line of `tool_sequences.txt` is a sequence: commands between semicolons, each of them compared with the real tool.
+Each line of `tool_sequences.txt` is a sequence of semicolon-separated commands to compare with the real tools.
 """
 
 from __future__ import annotations

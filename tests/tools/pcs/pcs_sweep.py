@@ -1,8 +1,8 @@
-"""The real pcs and hasim's on many files: ``python -m tests.tools.pcs.pcs_sweep FOLDER [SEQUENCES [SEED]]``.
+"""Compare the real and the simulated pcs: ``python -m tests.tools.pcs.pcs_sweep FOLDER [SEQUENCES [SEED]]``.
 
-Each sequence of drawn commands begins on one of the CIBs of the folder and ends at the first difference, which is
-printed. What the real program cannot do itself (a file that its own tools refuse, an agent that is not installed) is
-passed over, and so is what hasim refuses by name.
+Each random command sequence starts from one of the CIBs in the folder and stops at the first difference, which is
+printed. A sequence is skipped if the real program cannot run it (because of an invalid file or a missing agent) or if
+hasim reports it as unsupported.
 """
 
 from __future__ import annotations

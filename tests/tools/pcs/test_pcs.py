@@ -1,4 +1,4 @@
-"""pcs commands that need simulated nodes rather than a CIB file."""
+"""Tests for pcs commands that need simulated nodes rather than a CIB file."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def tutorial() -> Session:
 
 
 def run(session: Session, line: str, node: str = "node1") -> tuple[int, str]:
-    """Exit status and both streams of a command."""
+    """Return the exit status and combined output of a command."""
     done = session.run(node, line)
     return done.exit, done.stdout + done.stderr
 
@@ -23,14 +23,14 @@ def where(session: Session, resource: str) -> str:
     return run(session, f"crm_resource --quiet --locate --resource {resource}")[1].split()[-1]
 
 
-def test_a_move_that_would_not_happen_changes_nothing(tutorial: Session) -> None:
+def test_ineffective_move_changes_nothing(tutorial: Session) -> None:
     """With infinite stickiness, pcs only simulates the move and leaves the cluster unchanged."""
     status, text = run(tutorial, "pcs resource move web node2")
     assert (status, "Unable to move resource 'web' using a location constraint" in text) == (1, True)
     assert "cli-prefer" not in run(tutorial, "cibadmin -Q -o constraints")[1]
 
 
-def test_a_move_leaves_no_constraint(tutorial: Session) -> None:
+def test_move_leaves_no_constraint(tutorial: Session) -> None:
     run(tutorial, "pcs resource defaults update resource-stickiness=100")
     status, text = run(tutorial, "pcs resource move web node2")
     assert (status, text.splitlines()[-1]) == (0, "resource 'web' is running on node 'node2'")
@@ -38,14 +38,14 @@ def test_a_move_leaves_no_constraint(tutorial: Session) -> None:
     assert where(tutorial, "httpd") == "node2"
 
 
-def test_standby_and_back(tutorial: Session) -> None:
+def test_node_standby_moves_resources_and_can_be_reverted(tutorial: Session) -> None:
     assert run(tutorial, "pcs node standby --wait")[0] == 0
     assert where(tutorial, "httpd") == "node2"
     assert " Standby: node1" in run(tutorial, "pcs status nodes")[1]
     assert run(tutorial, "pcs node unstandby") == (0, "")
 
 
-def test_the_cluster_stops_and_starts_everywhere(tutorial: Session) -> None:
+def test_cluster_stop_and_start_apply_to_all_nodes(tutorial: Session) -> None:
     assert run(tutorial, "pcs cluster stop --all")[0] == 0
     assert run(tutorial, "pcs status")[0] == 1
     assert run(tutorial, "pcs property set a=b") == (1, "Error: unable to get cib\n")
@@ -58,7 +58,7 @@ def test_resources_are_listed_in_every_dialect(dialect: str) -> None:
     assert (status, "Started node1" in text, "clone_ping" in text) == (0, True, True)
 
 
-def test_a_loss_of_quorum_has_to_be_forced() -> None:
+def test_stop_that_loses_quorum_requires_force() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     assert run(session, "pcs cluster stop node3")[0] == 0
     session.settle()
@@ -70,7 +70,7 @@ def test_a_loss_of_quorum_has_to_be_forced() -> None:
     assert run(session, "pcs cluster stop --force")[0] == 0
 
 
-def test_a_cluster_is_set_up_from_nothing(tutorial: Session) -> None:
+def test_cluster_setup_creates_cluster_after_destroy(tutorial: Session) -> None:
     run(tutorial, "pcs cluster destroy --all")
     status, text = run(tutorial, "pcs cluster setup lab node1 node2 --start")
     assert (status, "Cluster has been successfully set up." in text) == (0, True)
@@ -85,7 +85,7 @@ def test_running_resource_is_stopped_before_deletion(tutorial: Session) -> None:
     assert run(tutorial, "pcs resource delete d") == (0, "Attempting to stop: d... Stopped\n")
 
 
-def test_changes_can_be_staged_in_a_cib_file(tutorial: Session) -> None:
+def test_changes_can_be_staged_in_cib_file(tutorial: Session) -> None:
     lines = ["pcs cluster cib x.xml", "pcs -f x.xml resource disable web", "pcs cluster cib-push x.xml --config"]
     assert [run(tutorial, line)[0] for line in lines] == [0, 0, 0]
     assert "web (disabled)" in run(tutorial, "pcs resource")[1]
@@ -96,7 +96,7 @@ def test_unsupported_features_are_rejected_by_name(tutorial: Session) -> None:
     assert run(tutorial, "pcs booth")[0] == 3
 
 
-def test_help_as_the_last_word(tutorial: Session) -> None:
+def test_trailing_help_is_equivalent_to_help_option(tutorial: Session) -> None:
     assert run(tutorial, "pcs status help") == (0, run(tutorial, "pcs status --help")[1])
 
 
@@ -115,7 +115,7 @@ def test_describe_shows_parameters_and_operations(tutorial: Session) -> None:
     assert run(tutorial, "pcs stonith describe fence_nothing")[0] == 1
 
 
-def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> None:
+def test_completion_and_help_use_command_definitions(tutorial: Session) -> None:
     scene = NodeCompletionSource(tutorial.world, "node1")
     for line, wanted in [
         ("pcs resource mo", {"move", "move-with-constraint"}),
@@ -151,7 +151,7 @@ def test_relocate_moves_to_preferred_nodes(tutorial: Session) -> None:
     assert "pcs-relocate" not in run(tutorial, "cibadmin -Q -o constraints")[1]
 
 
-def test_node_remove_and_add() -> None:
+def test_node_can_be_removed_and_added_while_stopped() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     run(session, "pcs cluster stop --all")
     assert run(session, "pcs cluster node remove node3")[0] == 0
@@ -166,7 +166,7 @@ def test_node_remove_and_add() -> None:
     assert " Online: node1 node2 node3" in run(session, "pcs status nodes")[1]
 
 
-def test_node_remove_and_add_while_the_cluster_runs() -> None:
+def test_node_can_be_removed_and_added_while_running() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
     assert run(session, "pcs cluster node remove node3")[0] == 0
     session.settle()
@@ -186,7 +186,7 @@ def test_corosync_options_are_changed_on_all_nodes(tutorial: Session) -> None:
     assert run(tutorial, "pcs status nodes both")[0] == 1
 
 
-def test_link_add_and_remove() -> None:
+def test_link_can_be_added_updated_and_removed() -> None:
     session = Session("two-servers")
     for line in ("pcs cluster destroy --all", "pcs cluster setup lab node1 node2"):
         assert run(session, line)[0] == 0

@@ -1,6 +1,7 @@
-"""The real and the simulated pcs have the same effect and output, command by command.
+"""Tests that the real and the simulated pcs have the same effect and output for each command.
 
-Help texts are hasim's own and are left out. Both work on `-f cib.xml`, in a folder that also holds a corosync.conf.
+Help text is excluded, because hasim words it differently. Both programs run with `-f cib.xml` in a directory that also
+contains a corosync.conf.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from tests.support.pcs_sequences import BASE, SEQUENCES
 
 @pytest.fixture(scope="module")
 def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
-    """The real program."""
+    """The real pcs."""
     program = RealPcs(tmp_path_factory.mktemp("pcs"))
     yield program
     program.close()
@@ -50,7 +51,7 @@ def test_uncommon_commands_match_real_pcs(real: RealPcs, name: str) -> None:
 
 
 @pytest.mark.differential
-def test_older_schemas_have_older_names_of_roles(real: RealPcs) -> None:
+def test_old_schema_uses_legacy_role_names(real: RealPcs) -> None:
     lines = [
         "resource create s ocf:pacemaker:Stateful op monitor interval=7 role=Promoted promotable",
         "resource op add a monitor interval=8 role=Unpromoted",

@@ -1,4 +1,4 @@
-"""Authentication against pcsd and quorum devices, on clusters that are built from bare servers."""
+"""Tests for pcsd authentication and quorum devices on clusters built from bare servers."""
 
 from __future__ import annotations
 
@@ -62,19 +62,19 @@ def arbitrated(cluster: Session) -> Session:
         ("systemctl start firewalld", "Error: Unable to communicate with elm"),
     ],
 )
-def test_authentication_fails(servers: Session, mistake: str, message: str) -> None:
+def test_authentication_fails_with_bad_password_or_connection(servers: Session, mistake: str, message: str) -> None:
     run(servers, mistake, "elm")
     assert run(servers, AUTH, status=1).splitlines() == ["ash: Authorized", message]
     assert "Host 'elm' is not known to pcs" in run(servers, SETUP, status=1)
 
 
 @pytest.mark.parametrize("rule", ["--add-service=high-availability", "--add-port=2224/tcp"])
-def test_authentication_through_a_firewall(servers: Session, rule: str) -> None:
+def test_authentication_succeeds_with_firewall_rule(servers: Session, rule: str) -> None:
     run(servers, f"systemctl start firewalld && firewall-cmd {rule}", "elm")
     assert "elm: Authorized" in run(servers, AUTH)
 
 
-def test_credentials_without_options(servers: Session) -> None:
+def test_credentials_are_read_from_stdin(servers: Session) -> None:
     assert "a cell cannot answer prompts" in run(servers, "pcs host auth ash elm")
     assert run(servers, r"printf 'hacluster\nacorn\n' | pcs host auth oak") == "oak: Authorized\n"
     run(servers, r"printf 'hacluster\nwrong\n' | pcs host auth oak", status=1)
@@ -82,7 +82,7 @@ def test_credentials_without_options(servers: Session) -> None:
 
 
 @pytest.mark.parametrize(("typed", "answer"), [("acorn", "elm: Authorized"), ("walnut", "password is incorrect")])
-def test_passwords_typed_in_the_terminal(servers: Session, typed: str, answer: str) -> None:
+def test_passwords_are_prompted_in_terminal(servers: Session, typed: str, answer: str) -> None:
     terminal = Terminal(servers, "ash")
     terminal.submit(f"pcs host auth elm\nhacluster\n{typed}")
     assert answer in terminal.text
@@ -90,14 +90,14 @@ def test_passwords_typed_in_the_terminal(servers: Session, typed: str, answer: s
     run(servers, "pcs host auth ash -u hacluster -p acorn", status=int(typed != "acorn"))
 
 
-def test_setup_uses_the_authenticated_address(servers: Session) -> None:
+def test_setup_uses_authenticated_address(servers: Session) -> None:
     address = servers.world.network.addresses["elm"]
     run(servers, f"pcs host auth ash elm addr={address} -u hacluster -p acorn && {SETUP} --wait")
     assert f"ring0_addr: {address}" in run(servers, "cat /etc/corosync/corosync.conf")
     assert count_votes(servers) == 2
 
 
-def test_setup_with_transport_options(servers: Session) -> None:
+def test_setup_validates_and_applies_transport_options(servers: Session) -> None:
     run(servers, AUTH)
     assert "not a valid link_mode value" in run(servers, f"{SETUP} transport knet link_mode=fast", status=1)
     run(servers, f"{SETUP} transport knet link_mode=passive crypto cipher=aes128")
@@ -105,7 +105,7 @@ def test_setup_with_transport_options(servers: Session) -> None:
     assert "Transport Options:\n  link_mode: passive\nCrypto Options:\n  cipher: aes128\n  hash: sha256\n" in text
 
 
-def test_other_nodes_are_reached_through_pcsd_only(cluster: Session) -> None:
+def test_remote_commands_require_pcsd_but_not_ssh(cluster: Session) -> None:
     run(cluster, "systemctl stop sshd")
     assert "ash: Cluster Enabled" in run(cluster, "pcs cluster enable --all", "elm")
     run(cluster, "systemctl stop pcsd")
@@ -116,14 +116,14 @@ def test_other_nodes_are_reached_through_pcsd_only(cluster: Session) -> None:
 
 
 @pytest.mark.parametrize("line", ["pcs host deauth elm", "ssh elm pcs pcsd deauth"])
-def test_deauthentication(cluster: Session, line: str) -> None:
+def test_deauth_requires_new_authentication(cluster: Session, line: str) -> None:
     run(cluster, line)
     assert "elm: Unable to authenticate" in run(cluster, "pcs pcsd status", status=2)
     assert "Nodes to authorize: elm" in run(cluster, "pcs cluster auth -u hacluster -p acorn")
     run(cluster, "pcs pcsd status")
 
 
-def test_a_new_node_has_to_be_authenticated(cluster: Session) -> None:
+def test_node_add_requires_authentication(cluster: Session) -> None:
     assert "Host 'oak' is not known to pcs" in run(cluster, "pcs cluster node add oak --start", status=1)
     run(cluster, "pcs host auth oak -u hacluster -p acorn && pcs cluster node add oak --start --enable")
     assert count_votes(cluster, "oak") == 3
@@ -132,7 +132,7 @@ def test_a_new_node_has_to_be_authenticated(cluster: Session) -> None:
 
 
 @pytest.mark.parametrize(("os", "is_sticky"), [("el7", False), ("el9", True), ("el10", True), (None, False)])
-def test_default_stickiness(os: str | None, is_sticky: bool) -> None:
+def test_default_stickiness_depends_on_os(os: str | None, is_sticky: bool) -> None:
     assert ('"build-resource-stickiness"' in run(Session("two-servers", os=os), "cibadmin -Q", "node1")) is is_sticky
 
 
@@ -145,7 +145,7 @@ def test_default_stickiness(os: str | None, is_sticky: bool) -> None:
         ("ash", "systemctl stop corosync-qdevice", "systemctl start corosync-qdevice"),
     ],
 )
-def test_the_vote_is_lost_and_returns(arbitrated: Session, node: str, failure: str, repair: str) -> None:
+def test_device_vote_is_lost_and_restored(arbitrated: Session, node: str, failure: str, repair: str) -> None:
     assert count_votes(arbitrated) == 3
     run(arbitrated, failure, node)
     assert count_votes(arbitrated) == 2
@@ -153,7 +153,7 @@ def test_the_vote_is_lost_and_returns(arbitrated: Session, node: str, failure: s
     assert count_votes(arbitrated) == 3
 
 
-def test_the_arbiter_is_powered_off(arbitrated: Session) -> None:
+def test_device_vote_is_lost_while_qnetd_host_is_off(arbitrated: Session) -> None:
     arbitrated.power("oak", on=False)
     assert count_votes(arbitrated) == 2
     assert "State:\t\t\tConnect failed" in run(arbitrated, "pcs quorum device status")
@@ -161,7 +161,7 @@ def test_the_arbiter_is_powered_off(arbitrated: Session) -> None:
     assert count_votes(arbitrated) == 3
 
 
-def test_the_device_breaks_a_tie_also_after_a_restart(arbitrated: Session) -> None:
+def test_device_breaks_tie_after_restart(arbitrated: Session) -> None:
     run(arbitrated, "pcs cluster stop --all && pcs cluster start --all --wait")
     arbitrated.fault("cut", between=["ash", "elm"])
     assert [count_votes(arbitrated, node) for node in ("ash", "elm")] == [2, 1]
@@ -170,7 +170,7 @@ def test_the_device_breaks_a_tie_also_after_a_restart(arbitrated: Session) -> No
     assert count_votes(arbitrated, "elm") == 2
 
 
-def test_update_and_remove(arbitrated: Session) -> None:
+def test_quorum_device_can_be_updated_and_removed(arbitrated: Session) -> None:
     assert "currently being used by cluster(s): 'grove'" in run(arbitrated, "pcs qdevice stop net", "oak", status=1)
     assert "already defined" in run(arbitrated, ADD_DEVICE, status=1)
     assert "not simulated by hasim" in run(arbitrated, "pcs quorum device update heuristics mode=on", status=3)
@@ -185,21 +185,21 @@ def test_update_and_remove(arbitrated: Session) -> None:
     assert "not been initialized" in run(arbitrated, "pcs qdevice start net", "oak", status=1)
 
 
-def test_adding_a_device_needs_a_prepared_host(cluster: Session) -> None:
+def test_device_add_requires_prepared_host(cluster: Session) -> None:
     assert "Unable to authenticate to oak" in run(cluster, ADD_DEVICE, status=1)
     run(cluster, "pcs host auth oak -u hacluster -p acorn")
     assert "not been initialized" in run(cluster, ADD_DEVICE, status=1)
     assert "Device" not in run(cluster, "pcs quorum config")
 
 
-def test_an_external_qnetd_host_needs_no_preparation() -> None:
+def test_external_qnetd_host_needs_no_preparation() -> None:
     session = Session("two-servers")
     run(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1")
     assert count_votes(session, "node2") == 3
 
 
 @pytest.mark.parametrize(("first", "option"), [("true", " --force"), ("pcs cluster destroy", "")])
-def test_the_packaged_cluster_of_ubuntu_has_to_be_replaced(first: str, option: str) -> None:
+def test_setup_on_ubuntu_must_replace_default_cluster(first: str, option: str) -> None:
     session = Session("bare", os="ubuntu", nodes=NODES)
     for node in NODES:
         run(session, "apt update && apt install -y pacemaker pcs && echo hacluster:acorn | chpasswd", node)

@@ -1,6 +1,6 @@
-"""pcs 0.9 in dialect 1.1, pcs 0.12 in dialect 3.0, and the syntax of late 0.11 releases in dialect 2.1.
+"""Tests for pcs 0.9 (dialect 1.1), pcs 0.12 (dialect 3.0), and late 0.11 syntax (dialect 2.1).
 
-The expected output of 0.12 was taken from pcs 0.12.0; that of 0.9 follows published sessions on CentOS 7.
+The expected output for 0.12 comes from pcs 0.12.0. That for 0.9 follows published sessions on CentOS 7.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def fork(dialect: str) -> Session:
 
 
 @pytest.mark.parametrize(("dialect", "version"), [("1.1", "0.9.168"), ("2.1", "0.11.5"), ("3.0", "0.12.0")])
-def test_version(dialect: str, version: str) -> None:
+def test_version_depends_on_dialect(dialect: str, version: str) -> None:
     assert run(fork(dialect), "pcs --version") == f"{version}\n"
 
 
@@ -172,17 +172,17 @@ def test_syntax_of_other_releases_fails(dialect: str, line: str, message: str) -
         ("3.0", "constraint ticket", ""),
     ],
 )
-def test_output(dialect: str, line: str, expected: str) -> None:
+def test_output_format_matches_release(dialect: str, line: str, expected: str) -> None:
     assert dedent(run(fork(dialect), f"pcs {line}")) == dedent(expected)
 
 
 def _import(text: str) -> Cib:
-    """Import a configuration, with the newer names of roles."""
+    """Import a configuration and convert legacy role names."""
     return Cib.parse(parse_config(text).cib.text().replace('"Master"', '"Promoted"').replace('"Slave"', '"Unpromoted"'))
 
 
 @pytest.mark.parametrize("dialect", SCRIPTS)
-def test_config_output_and_script_import_alike(dialect: str) -> None:
+def test_config_output_and_script_import_identically(dialect: str) -> None:
     shown = _import(run(fork(dialect), "pcs config"))
     typed = _import("\n".join(SCRIPTS[dialect]))
     assert len(shown.constraints.children) == sum("constraint" in line for line in SCRIPTS[dialect])
@@ -192,7 +192,7 @@ def test_config_output_and_script_import_alike(dialect: str) -> None:
         assert is_equivalent_config(typed.with_section(ordered), typed)
 
 
-def test_setup_in_0_9_writes_a_corosync_2_file() -> None:
+def test_setup_in_0_9_writes_corosync_2_config() -> None:
     session = fork("1.1")
     assert session.run("node1", "pcs cluster setup --name lab node1 node2").exit == 1
     output = run(session, "pcs cluster setup --force --start --enable --name lab node1 node2 --token 3000")
@@ -214,14 +214,14 @@ def test_prebuilt_el7_cluster_can_be_managed_with_pcs() -> None:
     assert "Online: [ node1 node2 ]" in run(session, "pcs status")
 
 
-def test_setup_in_0_9_with_two_rings() -> None:
+def test_setup_in_0_9_supports_two_rings() -> None:
     line = "pcs cluster setup --local --corosync_conf c --name lab a,a2 b,b2 && cat c"
     conf = run(fork("1.1"), line)
     assert "rrp_mode: passive" in conf
     assert "ring0_addr: b\n        ring1_addr: b2\n" in conf
 
 
-def test_move_in_0_9_leaves_its_constraint() -> None:
+def test_move_in_0_9_leaves_constraint() -> None:
     session = fork("1.1")
     run(session, "pcs resource move db-master node2 --master")
     assert session.running()["app"] == ["node2"]
@@ -230,7 +230,7 @@ def test_move_in_0_9_leaves_its_constraint() -> None:
     assert session.running()["app"] == ["node1"]
 
 
-def test_master_in_0_9_takes_its_id_first() -> None:
+def test_master_in_0_9_takes_id_as_first_argument() -> None:
     session = fork("1.1")
     run(session, f"pcs resource create copy {STATEFUL} && pcs resource master copies copy master-max=1")
     assert " Master/Slave Set: copies [copy]\n     Masters: [" in run(session, "pcs resource show")
@@ -246,7 +246,7 @@ def test_default_resource_stickiness_prevents_failback_in_1_1(stickiness: str, n
     assert session.running()["solo"] == [node]
 
 
-def test_remedy_is_spelled_for_0_9() -> None:
+def test_remedy_uses_0_9_syntax() -> None:
     session = fork("1.1")
     run(session, "pcs resource meta solo migration-threshold=1 && crm_resource --fail -r solo -N node2")
     assert any("pcs resource cleanup solo --node node2" in remedy.pcs for remedy in session.remedies("solo", "node2"))
@@ -268,7 +268,7 @@ def test_remedy_is_spelled_for_0_9() -> None:
         ("nothing is-state started", 1, ""),
     ],
 )
-def test_status_query(dialect: str, query: str, status: int, output: str) -> None:
+def test_status_query_reports_resource_state(dialect: str, query: str, status: int, output: str) -> None:
     result = fork(dialect).run("node1", f"pcs status query resource {query}")
     assert (result.exit, result.stdout) == (status, output)
 
@@ -284,7 +284,7 @@ def test_several_resources_are_stopped_and_deleted(dialect: str) -> None:
 
 
 @pytest.mark.parametrize("dialect", ["2.1", "3.0"])
-def test_future_syntax_places_a_resource_in_a_group(dialect: str) -> None:
+def test_future_syntax_adds_resource_to_group(dialect: str) -> None:
     session = fork(dialect)
     run(session, f"pcs resource create first {DUMMY} group site before app --future")
     assert run(session, "pcs resource group list") == "site: first app\n"
@@ -296,7 +296,7 @@ def test_master_option_is_deprecated_in_0_11() -> None:
 
 
 @pytest.mark.parametrize(("dialect", "expected"), [("1.1", ["manage", "master"]), ("3.0", ["manage"])])
-def test_completion_follows_the_release(dialect: str, expected: list[str]) -> None:
+def test_completion_depends_on_release(dialect: str, expected: list[str]) -> None:
     line = "pcs resource ma"
     found = complete(line, len(line), NodeCompletionSource(fork(dialect).world, "node1"))
     assert [completion.text for completion in found[1]] == expected

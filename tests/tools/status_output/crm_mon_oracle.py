@@ -38,34 +38,34 @@ WAYS = (
     *("--output-as=html -rnR --html-stylesheet=/a.css", "--output-as=html -Q -bn --node={node} --html-title="),
     *("--output-as=html -r --resource={resource}", "-w", "--output-as=html --version"),
 )
-"""Options; `{node}` and `{resource}` stand for names of the CIB at hand."""
+"""The option sets to compare. `{node}` and `{resource}` are replaced with names from the CIB."""
 
 
 DIFFERENCES: dict[str, Callable[[str, str], bool]] = {
-    # 2.1.5 takes back that instances are unique when it comes upon a member whose agent does not know of instances;
-    # the members before it in the last instance keep their numbers.
+    # 2.1.5 resets globally-unique when it reaches a member whose agent does not support instances, but the earlier
+    # members of the last instance keep their numbers.
     "the-last-group-stays-unique": lambda text, line: (
         re.search("xml|-X|-[a-z1]*R", line) is not None
         and re.search("<(clone|master)[^>]*>[^{]*<group", text) is not None
         and re.search("globally-unique|force", text) is not None
         and re.search('class="(lsb|systemd|service|upstart|nagios)"', text) is not None
     ),
-    # Nodes of Heartbeat that were only pinged; later releases pass over them.
+    # Later releases ignore Heartbeat's ping nodes.
     "ping-nodes": lambda text, line: re.search('<node [^>]*type="ping"', text) is not None,
-    # Later releases write seconds where 2.1.5 knows true and false, and leave out names: hasim reads these states.
+    # Later releases write timestamps instead of booleans and omit node names, which only hasim can read.
     "states-of-later-releases": lambda text, line: (
         re.search('in_ccm="[0-9]{6}|<node_state id="[^"]*" in_ccm', text) is not None
     ),
-    # On its pages 2.1.5 leaves out a text in which an ampersand stands, as that looks to it like a reference.
+    # The HTML output of 2.1.5 omits text that contains an ampersand.
     "ampersands-on-pages": lambda text, line: "html" in line and "&amp; " in text,
-    # A list of options without other facts before it is left open there, so that all else becomes part of it.
+    # The HTML output of 2.1.5 does not close an options list that comes first.
     "options-alone-on-pages": lambda text, line: "html" in line and "-D" in line and "options" in line,
 }
 """Known differences for a CIB, or for a CIB with certain options."""
 
 
 def named(options: str, text: str, turn: int) -> str:
-    """Fill in node and resource names from the CIB, choosing different ones on each turn."""
+    """Fill in node and resource names from the CIB, selected by `turn`."""
     nodes = re.findall(r'<node [^>]*uname="([^"]+)"', text) or ["nosuch"]
     resources = re.findall(r'<(?:primitive|group|clone|master|bundle) [^>]*?\bid="([^"]+)"', text) or ["nosuch"]
     node, resource = nodes[turn % len(nodes)], resources[turn % len(resources)]
@@ -93,7 +93,7 @@ def _ours(path: Path, line: str) -> tuple[int, str]:
 
 
 def screen_difference(path: Path, line: str) -> str:
-    """Return the differing lines, or nothing if there are none or the real tool crashes or hangs."""
+    """Return the differing lines, or an empty string if there are none or the real tool crashes or hangs."""
     theirs, ours = _real(path, line), _ours(path, line)
     if (
         ours == theirs

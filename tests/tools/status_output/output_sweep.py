@@ -76,7 +76,7 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
 
 
 def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[OutputMismatch]:
-    """Return the differences for a seed's CIB, unless that violates its schema."""
+    """Yield the differences for a seed's CIB, unless the CIB violates its schema."""
     source, text = changed_cib(seed, drawn=drawn)
     for comparison in compare_calls(text, (CrmCall(("configure", "show")),), folder):
         if "does not conform" in comparison.theirs.stderr:
@@ -94,7 +94,7 @@ def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[Out
 
 
 def main() -> None:
-    """The command line."""
+    """Run the comparison from the command line."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("count", type=int)
     parser.add_argument("seed", type=int, nargs="?", default=0)

@@ -1,4 +1,4 @@
-"""crm_mon prints what the real one printed for recorded CIBs, and the article's screens."""
+"""Tests that crm_mon output matches recordings of the real tool and the article."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_rea
 
 FAILED_AT = NOW - 300
 RECORDED_AT = 1_795_344_300
-"""When the screens were recorded: a November morning of 2026."""
+"""The time of the recordings, in epoch seconds (November 2026)."""
 
 ARTICLE_STOPPED = """\
 Stack: corosync
@@ -53,31 +53,31 @@ Failed Resource Actions:
 """.replace("BLANKS", 6 * " ")
 
 
-def test_old_screen_of_a_group_whose_last_member_is_stopped() -> None:
-    """1.1 lists all members of a group that is active in part, and every online node in the summary."""
+def test_legacy_format_lists_stopped_group_member() -> None:
+    """1.1 lists all members of a partially active group, and every online node in the migration summary."""
     cib = tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT)
     assert run("crm_mon -Af1", cib, Dialect.V1_1).out == ARTICLE_STOPPED
 
 
-def test_old_screen_without_the_properties_that_the_dc_writes() -> None:
+def test_legacy_format_shows_unknown_without_dc_properties() -> None:
     lines = run("crm_mon -Af1", tutorial_cib(versions=False), Dialect.V1_1).out.splitlines()
     assert lines[:2] == ["Stack: unknown", "Current DC: node1 (version unknown) - partition with quorum"]
 
 
-def test_a_partly_active_group_hides_its_stopped_members_since_2_0() -> None:
+def test_partially_active_group_hides_stopped_members_since_2_0() -> None:
     screen = run("crm_mon -1", tutorial_cib(httpd_runs=False)).out
     assert "  * Resource Group: web (1 member inactive):\n    * vip\t" in screen
     assert "httpd" not in screen
 
 
-def test_empty_resource_list_in_both_forms() -> None:
+def test_empty_resource_list_is_reported_in_both_formats() -> None:
     cib = re.sub(r"<resources>.*</resources>", "<resources/>", tutorial_cib())
     cib = re.sub(r"<lrm_resource .*?</lrm_resource>", "", cib)
     assert "\nNo active resources\n\n" in run("crm_mon -1", cib, Dialect.V1_1).out
     assert "Active Resources:\n  * No active resources\n" in run("crm_mon -1", cib).out
 
 
-def test_only_a_live_cluster_shows_pacemakerd_status() -> None:
+def test_only_live_cluster_shows_pacemakerd_status() -> None:
     first = "Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)"
     assert run("crm_mon -1", FakeLiveCluster(tutorial_cib())).out.splitlines()[0] == first
     assert run("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
@@ -101,12 +101,12 @@ def test_html_file_has_refresh_header() -> None:
     )
 
 
-def test_unknown_option_is_a_usage_error() -> None:
+def test_unknown_option_is_usage_error() -> None:
     ran = run("crm_mon -1Z", tutorial_cib())
     assert (ran.status, ran.out, ran.err.splitlines()[-1]) == (64, "", "crm_mon: Unknown option -Z")
 
 
-def test_without_a_loop_one_screen_is_shown() -> None:
+def test_non_interactive_crm_mon_prints_status_once() -> None:
     assert run("crm_mon", tutorial_cib()).out == run("crm_mon -1", tutorial_cib()).out
 
 
@@ -124,8 +124,7 @@ def _screen(cib: Path) -> list[str] | None:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_recorded_screens_of_2_1_5() -> None:
-    """Every CIB gives the real program's screen."""
+def test_output_matches_2_1_5_recordings() -> None:
     recorded = {
         path.stem: _comparable(path.read_text(encoding="utf-8")) for path in list_recordings("peer", "mon/*.txt")
     }
@@ -136,7 +135,7 @@ def test_recorded_screens_of_2_1_5() -> None:
 
 
 def _without_attributes(text: str) -> list[str]:
-    """Return the screen without what changes by itself between two recordings of one step."""
+    """Return the output without the parts that vary between recordings of the same step."""
     text = re.sub(r"last updated .*\)", "", text)
     return _comparable(re.sub(r"Node Attributes:\n(  .*\n)*", "", text))
 
@@ -144,7 +143,7 @@ def _without_attributes(text: str) -> list[str]:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 @pytest.mark.parametrize("options", ["-1", "-Af1", "-Afr1"])
-def test_recorded_screens_of_a_real_cluster(options: str) -> None:
+def test_output_matches_real_cluster_recordings(options: str) -> None:
     steps = [
         path
         for path in list_recordings("real-cluster", "*/cib.xml")
@@ -188,7 +187,7 @@ OPTIONS = [
 @pytest.mark.differential
 @pytest.mark.parametrize("options", OPTIONS)
 @pytest.mark.parametrize("healthy", [True, False], ids=["healthy", "failed"])
-def test_options_as_in_the_real_program(options: str, healthy: bool, tmp_path: Path) -> None:
+def test_options_match_real_crm_mon(options: str, healthy: bool, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
     file.write_text(
         tutorial_cib() if healthy else tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT), encoding="utf-8"

@@ -1,4 +1,4 @@
-"""The real and the simulated crm_mon print the same for all option sets and all of the project's CIBs."""
+"""Tests that the real and the simulated crm_mon print the same output for all option sets."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def choose_cibs(way: str) -> list[Path]:
 
 
 def _compare(path: Path, way: str, turn: int) -> str:
-    """Return what differs, empty for nothing."""
+    """Return a description of the differences, or an empty string if there are none."""
     line = named(way, path.read_text(encoding="utf-8"), turn)
     mismatch = screen_difference(path, line)
     return f"crm_mon {line} on {path.name}\n{mismatch}" if mismatch else ""
@@ -29,7 +29,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("way", WAYS)
-def test_the_projects_own_clusters(way: str) -> None:
+def test_corpus_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different six clusters of the corpus."""
     chosen = choose_cibs(way)
     assert [mismatch for turn, path in enumerate(chosen) if (mismatch := _compare(path, way, turn))] == []
@@ -38,7 +38,7 @@ def test_the_projects_own_clusters(way: str) -> None:
 @pytest.mark.differential
 @pytest.mark.unpublished
 @pytest.mark.parametrize("first", generate_seeds(40)[::10])
-def test_changed_clusters(first: int, tmp_path: Path) -> None:
+def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> None:
     """`python -m tests.tools.status_output.output_sweep` runs more of these random clusters."""
     require_program("crm")
     require_program("crm_mon")
@@ -50,7 +50,7 @@ def test_changed_clusters(first: int, tmp_path: Path) -> None:
 @pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("way", WAYS)
-def test_recorded_clusters(way: str) -> None:
+def test_recorded_cib_output_matches_real_crm_mon(way: str) -> None:
     """Each option set is tried on a different twentieth of the large and unusual clusters."""
     number = WAYS.index(way)
     chosen = PEERS[number % 20 :: 20]

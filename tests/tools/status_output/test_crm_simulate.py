@@ -1,4 +1,4 @@
-"""``crm_simulate``: its options, layouts, files and exit statuses."""
+"""Tests for the options, output formats, files, and exit statuses of ``crm_simulate``."""
 
 from __future__ import annotations
 
@@ -56,13 +56,13 @@ def _options(arguments: list[str]) -> SimulateOptions:
 
 
 def simulate(*arguments: str) -> str:
-    """Return what hasim's program prints; it must succeed."""
+    """Run the simulated crm_simulate, assert that it succeeds, and return its output."""
     run = run_simulated(["crm_simulate", *arguments])
     assert run.exit == 0, run.stderr
     return run.stdout
 
 
-def test_the_whole_report() -> None:
+def test_simulate_prints_full_report() -> None:
     assert simulate("-x", CASE, "-S") == REPORT
 
 
@@ -70,7 +70,7 @@ def test_default_output_is_status_only() -> None:
     assert simulate("-x", CASE) == f"{DATE}\n{STATUS}"
 
 
-def test_quiet_scores_are_plain_lines_after_an_empty_one() -> None:
+def test_quiet_mode_prints_plain_score_lines() -> None:
     lines = simulate("-x", CASE, "-sSQ").splitlines()
     assert lines == [
         "",
@@ -79,11 +79,11 @@ def test_quiet_scores_are_plain_lines_after_an_empty_one() -> None:
     ]
 
 
-def test_a_set_time_goes_before_the_recorded_one() -> None:
+def test_set_datetime_overrides_execution_date() -> None:
     assert simulate("-x", CASE, "-t", "2005-020").splitlines()[0] == "Setting effective cluster time: 2005-020"
 
 
-def test_injected_operation_failure(tmp_path: Path) -> None:
+def test_injected_start_failure_moves_resource(tmp_path: Path) -> None:
     report = simulate("-x", CASE, "-S", "-F", "a_start_0@n1=1", "-O", str(tmp_path / "out.xml"))
     assert "  * Resource action: a               start on n1\nPretending action 3 failed with rc=1\n" in report
     assert "  * Injecting attribute fail-count-a#start_0=INFINITY into /node_state '1'\n" in report
@@ -91,7 +91,7 @@ def test_injected_operation_failure(tmp_path: Path) -> None:
     assert "  * Recover    a       ( n1 -> n2 )\n" in again
 
 
-def test_in_place_writes_the_input_file(tmp_path: Path) -> None:
+def test_in_place_updates_input_file(tmp_path: Path) -> None:
     copy = tmp_path / "cib.xml"
     copy.write_text(Path(CASE).read_text(encoding="utf-8"), encoding="utf-8")
     simulate("-X", "-x", str(copy))
@@ -132,7 +132,7 @@ def test_errors_are_reported(arguments: list[str], message: str, exit: int) -> N
     assert (run.stderr, run.exit) == (message, exit)
 
 
-def test_options_may_be_joined_and_long() -> None:
+def test_combined_short_and_long_options_are_parsed() -> None:
     options = _options(["-SQx", "file", "--node-up=n3", "--node-up", "n4", "-Fa_b_0@n=1"])
     assert options.flags == {"simulate", "quiet"}
     assert options.values == {"xml-file": ["file"], "node-up": ["n3", "n4"], "op-fail": ["a_b_0@n=1"]}
@@ -140,7 +140,7 @@ def test_options_may_be_joined_and_long() -> None:
         _options(["-x"])
 
 
-def test_the_same_input_gives_the_same_bytes_under_any_hash_seed() -> None:
+def test_output_is_independent_of_hash_seed() -> None:
     outputs = set()
     for seed in ("1", "2"):
         code = "import sys; from hasim.cli import main; sys.exit(main(sys.argv[1:]))"
@@ -155,7 +155,7 @@ def test_the_same_input_gives_the_same_bytes_under_any_hash_seed() -> None:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 @pytest.mark.parametrize("case", list_recordings("real-cluster", "*/pe/*.xml"), ids=lambda case: case.stem)
-def test_the_decisions_of_a_real_cluster(case: Path) -> None:
+def test_actions_match_real_cluster_recordings(case: Path) -> None:
     recorded = case.with_name(case.stem + ".simulate.txt").read_text(encoding="utf-8").splitlines()
     words = ("Resource action:", "Pseudo action:", "Cluster action:", "Fencing ")
     expected = [" ".join(line.split()) for line in recorded if line.strip().startswith(words)]

@@ -1,8 +1,7 @@
-"""crm_simulate on one CIB, changed in every way, and on cases of the regression suite, beside the real one of 2.1.5.
+"""Tests that crm_simulate matches the real 2.1.5 on injected changes and regression suite cases.
 
-Compared are the exit status, the resulting CIB, the transition (`-G`: every action with its id, its attributes and what
-it waits for) and the whole formatted output, its order included. Not compared are the texts and the scores, which are
-those of another generation. What 2.1.5 does otherwise is named here.
+The comparison covers the exit status, the resulting CIB, the transition graph (each action with its ID, attributes,
+and inputs), and the complete XML output. Text output and scores are excluded, because hasim follows a later release.
 """
 
 from __future__ import annotations
@@ -43,7 +42,7 @@ _LOADED = "rsc-id|epoch|num_updates"
 
 
 def cib() -> str:
-    """Return the CIB of the sequences, with the ids that a cluster gives to fail counts."""
+    """Return the initial CIB of the tool sequences, with the fail count IDs that a real cluster would use."""
     text = tool_sequences.cib()
     for short, full in PAIRS.items():
         text = text.replace(f'"{short}"', f'"{full}"')
@@ -51,9 +50,10 @@ def cib() -> str:
 
 
 def content(text: str | None) -> object:
-    """Return what is in a CIB or a graph: its elements without dates and what each generation keeps for itself.
+    """Return the elements of a CIB or graph without timestamps and release-specific attributes.
 
-    2.1.5 counts versions, marks failed operations with their resource and node, and counts a fatal failure as one.
+    2.1.5 increments version numbers, tags failed operations with their resource and node, and counts a fatal failure as
+    1.
     """
     if text is None:
         return None
@@ -68,7 +68,7 @@ def content(text: str | None) -> object:
 
 
 def synapses(synapse: Element) -> Iterator[object]:
-    """Return the actions of each synapse with their attributes and the ids of their inputs."""
+    """Yield each action of a synapse with its attributes and the IDs of its inputs."""
     inputs = sorted(child.id for trigger in synapse.walk() if trigger.tag == "trigger" for child in trigger.children)
     for action in (child for actions in synapse.all("action_set") for child in actions.children):
         below = [(child.tag, *sorted(child.attributes.items())) for child in action.children]
@@ -87,7 +87,7 @@ def ours_in(files: SimulatedTools, path: PurePath) -> str | None:
 
 
 def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
-    """Return what the real program did with a file, and ours, before it does the same."""
+    """Run the real program on a CIB, and return its result and simulated tools that have the same initial file."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     require_program("crm_simulate")
     done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
@@ -108,9 +108,9 @@ def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> N
 
 
 def document(text: str) -> str:
-    """Formatted output without the time of day, file names, and what 2.1.5 counts otherwise.
+    """Normalize XML output by masking times, file names, and fail counts.
 
-    It writes "value++" into the CIB and counts it later; a fatal failure counts as one.
+    2.1.5 writes "value++" to the CIB and expands it later, and it counts a fatal failure as 1.
     """
     text = re.sub(r'(inject_attr name="fail-count-[^"]*" value=")[^"]*', r"\1COUNT", normalize_output(text))
     text = re.sub(r'(inject_attr name="last-failure-[^"]*" value=")[^"]*', r"\1NOW", text)
@@ -141,7 +141,7 @@ CASES = (
     *("rec-node-10", "rec-node-14", "rec-node-2", "rec-node-6", "rec-node-8", "stonith-0", "remote-fence-unclean"),
     *("remote-fence-unclean2", "remote-fence-before-reconnect", "honor_stonith_rsc_order1", "multiply-active-stonith"),
 )
-"""Cases that both generations decide alike: with fencing, remote nodes, and nodes that are lost."""
+"""Cases with fencing, remote nodes, or lost nodes that both releases schedule identically."""
 
 
 @pytest.mark.differential
@@ -166,26 +166,26 @@ AMOUNTS = ("capacity", "utilization")
 
 @pytest.mark.differential
 @pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
-def test_scores_cover_the_same_resources_and_nodes(options: str, tmp_path: Path) -> None:
+def test_scores_cover_same_resources_and_nodes_as_real_tool(options: str, tmp_path: Path) -> None:
     theirs, simulated = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
     assert (simulated[0], told(simulated[1])) == (theirs[0], told(theirs[1]))
 
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])
-def test_an_unknown_node_is_refused_where_the_real_one_aborts(change: str) -> None:
+def test_unknown_node_is_rejected(change: str) -> None:
     ours = SimulatedTools()
     ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run(f"crm_simulate -x cib.xml -S {change}").status == 105
 
 
-def test_quorum_has_its_effect_though_2_1_5_forgets_it() -> None:
+def test_quorum_option_is_saved_unlike_in_2_1_5() -> None:
     ours = SimulatedTools()
     ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run("crm_simulate -x cib.xml -q false -I out.xml -Q").status == 0
     assert 'have-quorum="false"' in ours.files.read(f"{HOME}/out.xml")
 
 
-def test_output_redirection() -> None:
+def test_output_to_writes_file() -> None:
     ours = SimulatedTools()
     result = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
     assert (result.status, result.out) == (0, "")

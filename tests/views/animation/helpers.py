@@ -12,7 +12,7 @@ MAX_FRAMES, MAX_DURATION_MS = 8, 10_000
 
 
 def animate(session: Session, *inputs: Data, lang: str = "en") -> ClusterAnimation:
-    """Apply inputs to a session and return their animation, whose texts are checked."""
+    """Apply inputs to a session, validate the captions of their animation, and return the animation."""
     before, start = session.world, len(session.history)
     for data in inputs:
         session.apply(data)

@@ -1,4 +1,4 @@
-"""The locations in a caption are true in its frame. `animate` checks those in the headline."""
+"""Tests that the locations in each caption match its frame. `animate` checks the headline."""
 
 from __future__ import annotations
 

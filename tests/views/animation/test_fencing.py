@@ -1,4 +1,4 @@
-"""An animation shows a fenced node as off, even if it is running again at the end."""
+"""Tests that an animation shows a fenced node as off, even if it has rebooted by the end."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The frames and summaries of animations."""
+"""Tests for the frames and summaries of animations."""
 
 import re
 from collections.abc import Sequence
@@ -24,7 +24,7 @@ def test_invariants_hold_for_random_inputs(name: str, given_inputs: Sequence[Dat
     check_invariants(animation, session, lang)
 
 
-def test_summary_of_kill() -> None:
+def test_kill_summary_reports_failure_and_restart() -> None:
     session = Session("tutorial")
     animation = animate(session, *run_and_settle(KILL))
     check_invariants(animation, session, "en")
@@ -49,7 +49,7 @@ def test_third_kill_explains_failover() -> None:
     ]
 
 
-def test_summary_of_kill_in_japanese() -> None:
+def test_kill_summary_is_translated_to_japanese() -> None:
     session = Session("tutorial")
     animation = animate(session, *run_and_settle(KILL), lang="ja")
     assert re.fullmatch(

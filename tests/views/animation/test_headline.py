@@ -1,4 +1,4 @@
-"""A headline gives the cause and the result. `check_narration` asserts that it is short, true and in order."""
+"""Tests for headlines. `check_narration` also asserts that they are short, accurate, and in order."""
 
 import json
 from importlib.resources import files
@@ -22,7 +22,7 @@ ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
 @pytest.mark.parametrize("name", list_demos())
-def test_every_scene_of_every_demo(name: str) -> None:
+def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
     header, rows = parse_session_file((files("hasim.course") / "demos" / f"{name}.jsonl").read_text(encoding="utf-8"))
     session, starts = Session.loads(json.dumps(header) + "\n"), [0]
     for _, row in rows:
@@ -52,7 +52,7 @@ def test_failure_before_power_loss_is_listed_first() -> None:
     assert failure < events.index("node1 lost power.") < events.index("node1 could not be fenced.")
 
 
-def test_quorum_is_not_mentioned_once_the_node_has_rejoined() -> None:
+def test_quorum_is_not_mentioned_after_node_rejoins() -> None:
     session = cluster(3, properties="stonith-watchdog-timeout=10")
     animate(session, {"fault": "unplug", "node": "node3"}, SETTLE)
     summary = animate(session, {"fault": "plug", "node": "node3"}, SETTLE).summary
@@ -60,9 +60,10 @@ def test_quorum_is_not_mentioned_once_the_node_has_rejoined() -> None:
     assert "quorum" not in summary
 
 
-def test_downtime_includes_an_outage_that_began_before_the_next_request() -> None:
+def test_downtime_includes_outage_that_began_before_next_request() -> None:
     session = Session("tutorial")
-    animate(session, {"at": "node1", "run": "pkill -9 httpd"}, {"wait": 5.6})  # restarted, but not requested yet
+    # httpd has restarted, but the client has not sent a request yet.
+    animate(session, {"at": "node1", "run": "pkill -9 httpd"}, {"wait": 5.6})
     assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10 s of downtime).")
 
 

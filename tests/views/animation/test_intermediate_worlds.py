@@ -1,4 +1,4 @@
-"""Replaying an input yields the world at each of its events."""
+"""Tests for replaying an input to obtain the world at each of its events."""
 
 from hypothesis import given, settings
 from hypothesis import strategies as st

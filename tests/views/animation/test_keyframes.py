@@ -1,4 +1,4 @@
-"""Grouping captions into keyframes and limiting their number."""
+"""Tests for grouping captions into keyframes and limiting their number."""
 
 from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, Caption
 from hasim.views.animation.frames import MAX_KEYFRAMES, select_keyframes

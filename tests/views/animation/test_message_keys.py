@@ -1,4 +1,4 @@
-"""Every caption key has a message."""
+"""Tests that every caption key has a message."""
 
 import re
 from pathlib import Path
@@ -10,7 +10,7 @@ LITERAL_KEY = re.compile(r'\b(?:Caption|make)\(\s*"([\w.-]+)"')
 CONDITIONAL_KEY = re.compile(r'\b(?:Caption|make)\(\s*"([\w.-]+)" if [^"]* else "([\w.-]+)"')
 
 
-def test_every_key_has_a_message() -> None:
+def test_every_key_has_message() -> None:
     folder = Path(hasim.views.animation.__file__).parent
     source = "\n".join(path.read_text(encoding="utf-8") for path in folder.glob("*.py"))
     keys = {*LITERAL_KEY.findall(source), *(key for pair in CONDITIONAL_KEY.findall(source) for key in pair)}

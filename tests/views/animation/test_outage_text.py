@@ -1,4 +1,4 @@
-"""The description of an ongoing outage and its cause."""
+"""Tests for the description of an ongoing outage and its cause."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
         ),
     ],
 )
-def test_outage_description(lines: list[tuple[str, str]], expected: str) -> None:
+def test_outage_description_states_symptom_and_cause(lines: list[tuple[str, str]], expected: str) -> None:
     session = run_commands(*lines)
     assert describe_outage(build_cluster_view(session.world), "en") == expected
     japanese = describe_outage(build_cluster_view(session.world), "ja")
@@ -50,7 +50,7 @@ def test_outage_description(lines: list[tuple[str, str]], expected: str) -> None
     assert find_english(japanese) == []
 
 
-def test_undetected_failure() -> None:
+def test_undetected_failure_is_described() -> None:
     session = run_commands(KILLS[0], settle=False)
     assert (
         describe_outage(build_cluster_view(session.world), "en")

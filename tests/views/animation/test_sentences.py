@@ -1,4 +1,4 @@
-"""Joining captions into English and Japanese sentences."""
+"""Tests for joining captions into English and Japanese sentences."""
 
 import pytest
 
@@ -31,7 +31,7 @@ MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(10
         ([MANY], "100 resources were disabled.", "100 個のリソースの停止が指示されました。"),
     ],
 )
-def test_sentence(captions: list[Caption], english: str, japanese: str) -> None:
+def test_captions_are_joined_into_sentence(captions: list[Caption], english: str, japanese: str) -> None:
     assert [format_sentence(captions, CaptionContext(), lang) for lang in ("en", "ja")] == [english, japanese]
 
 

@@ -1,4 +1,4 @@
-"""The agent table matches the metadata of the real agents."""
+"""Tests that the agent table matches the metadata of the real agents."""
 
 import subprocess
 import xml.etree.ElementTree as ElementTree
@@ -42,7 +42,7 @@ def test_tutorial_agents_match_real_metadata(name):
     assert {advice for advice in advised if advice[0] not in ("meta-data", "validate-all")} <= ours
 
 
-def test_every_agent_can_be_read():
+def test_every_listed_agent_has_actions():
     for name in list_agent_names():
         known = get_agent(name)
         assert known is not None

@@ -1,4 +1,4 @@
-"""Configuration edits: their effects and their messages."""
+"""Tests for the effects and messages of configuration edits."""
 
 import pytest
 
@@ -49,7 +49,7 @@ def element(draft: DraftCib, id_: str) -> str:
     return "".join(part.strip() for part in write_xml(match).split("\n"))
 
 
-def test_the_articles_commands_give_the_recorded_ids():
+def test_tutorial_commands_generate_recorded_ids():
     draft = DraftCib(Cib.empty())
     command = (
         "primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf op monitor interval=10s"
@@ -74,13 +74,13 @@ def test_the_articles_commands_give_the_recorded_ids():
     )
 
 
-def test_an_id_is_used_once():
+def test_duplicate_id_is_rejected():
     draft = draft_of()
     assert not run(draft, "primitive a ocf:pacemaker:Dummy")
     assert said(draft) == ["ERROR: Cannot create primitive with ID 'a': Found existing primitive with same ID."]
 
 
-def test_dialect_1_1_messages():
+def test_dialect_1_1_uses_legacy_messages():
     draft = draft_of(dialect=Dialect.V1_1)
     assert not run(draft, "primitive a ocf:pacemaker:Dummy")
     assert not run(draft, "location l nosuch 100: node1")
@@ -92,7 +92,7 @@ def test_dialect_1_1_messages():
     assert 'score="100"' in element(draft, "o")
 
 
-def test_constraints_follow_a_resource_into_a_group():
+def test_grouping_redirects_constraints_to_group():
     draft = draft_of("location l a 100: node1\ncolocation k inf: a b\n")
     assert run(draft, "group g a b")
     assert said(draft) == [
@@ -104,24 +104,24 @@ def test_constraints_follow_a_resource_into_a_group():
         "INFO: modified colocation:k from a to g",
         "INFO: modified colocation:k from b to g",
     ]
-    assert draft.cib.by_id("k") is None  # a group cannot be with itself
+    assert draft.cib.by_id("k") is None  # A group cannot be colocated with itself.
     assert 'rsc="g"' in element(draft, "l")
 
 
-def test_a_resource_is_in_one_container():
+def test_group_member_cannot_be_cloned():
     draft = draft_of("group g a b\n")
     assert not run(draft, "clone cl a")
     assert said(draft) == ["ERROR: Cannot create clone:cl: Child primitive:a already in group:g"]
 
 
-def test_deleting_a_group_frees_its_members():
+def test_deleting_group_keeps_members():
     draft = draft_of("group g a b\nlocation l g 100: node1\n")
     assert delete(draft, ["g"])
     assert said(draft) == ["INFO: modified location:l from g to a"]
     assert [child.id for child in draft.cib.resources.children] == ["c", "d", "a", "b"]
 
 
-def test_deleting_the_last_member_deletes_the_group():
+def test_deleting_last_member_deletes_group():
     draft = draft_of("group g a\n")
     assert delete(draft, ["a"])
     assert draft.cib.by_id("g") is None
@@ -142,7 +142,7 @@ def test_delete_removes_constraints():
             "INFO: hanging location:l deleted",
         ]
     )
-    assert 'first="b" then="c"' in element(draft, "o")  # two are left: no set is needed
+    assert 'first="b" then="c"' in element(draft, "o")  # The two remaining resources need no set.
 
 
 def test_running_resource_is_not_deleted():
@@ -159,13 +159,13 @@ def test_running_resource_is_not_deleted():
     assert draft.cib == before
 
 
-def test_erase_keeps_the_nodes():
+def test_erase_keeps_nodes():
     draft = draft_of("group g a b\nproperty stonith-enabled=false\nlocation l g 100: node1\n")
     assert erase(draft)
     assert shown(draft) == "node 1: node1\nnode 2: node2"
 
 
-def test_rename_follows_into_constraints():
+def test_rename_updates_constraints():
     draft = draft_of("location l a 100: node1\n")
     assert rename(draft, "a", "aa")
     assert said(draft) == ["INFO: modified location:l from a to aa"]
@@ -188,7 +188,7 @@ def test_load_is_atomic():
 @pytest.mark.conformance
 @pytest.mark.unpublished
 @pytest.mark.parametrize("path", list_recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
-def test_an_edit_leaves_all_other_objects_alone(path):
+def test_edit_leaves_other_objects_unchanged(path):
     """Adding a primitive to each of a hundred configurations leaves all other elements identical."""
     cib = Cib.parse(path.read_text(encoding="utf-8"))
     draft = DraftCib(cib)

@@ -1,4 +1,4 @@
-"""Showing and reloading a configuration preserves it, both as statements and as XML."""
+"""Tests that showing and reloading a configuration preserves it, both as statements and as XML."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RECORDED = list_recordings("peer", "xml/*.xml")
 
 
 def read(text: str) -> Cib:
-    """Return a CIB as crm takes it up."""
+    """Parse a CIB and normalize it as crm does on loading."""
     cib = Cib.parse(text)
     return cib.with_section(normalize_for_storage(cib.configuration))
 
@@ -36,7 +36,7 @@ def says_a_name_twice(configuration: Element) -> bool:
 
 
 def holds_comments(configuration: Element) -> bool:
-    """Comments get a number sign in front."""
+    """Return whether the configuration has comments, which gain a ``#`` prefix on reloading."""
     return any(element.tag == "#comment" for element in configuration.walk())
 
 
@@ -63,7 +63,7 @@ def test_generated_configuration_round_trips(schema, seed):
 @pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
 @pytest.mark.parametrize("first", range(4))
 def test_recorded_configurations_round_trip(first):
-    """As XML each by one of the ways to load, in turn."""
+    """Each configuration is loaded as XML with one load method, in rotation."""
 
     def problem(number: int, path: Path) -> str:
         try:

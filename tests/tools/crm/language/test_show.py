@@ -1,4 +1,4 @@
-"""Configurations as text: against what crmsh 4.4.1 printed, and read back."""
+"""Tests that configuration text matches the output of crmsh 4.4.1 and can be reloaded."""
 
 import pytest
 
@@ -35,8 +35,8 @@ def read(name: str) -> Cib:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
-def test_every_configuration_is_shown_as_crmsh_shows_it():
-    """All of the scheduler's regression suite."""
+def test_show_matches_recorded_crmsh_output():
+    """This covers the entire scheduler regression suite."""
     mismatches = []
     for name in CASES:
         expected = lines(require_shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
@@ -56,7 +56,8 @@ def test_shown_text_can_be_reloaded(first):
         cib = read(name)
         text = text_of(cib)
         same = DraftCib(cib)
-        commented = any(element.tag == "#comment" for element in cib.configuration.walk())  # these get a sign
+        # Comments gain a "#" prefix on reloading.
+        commented = any(element.tag == "#comment" for element in cib.configuration.walk())
         if not load(same, text) or not (commented or same.cib.configuration == cib.configuration):
             changed.append(name)
         empty = DraftCib(Cib.empty(validate_with=schema_of(cib).name))
@@ -64,14 +65,14 @@ def test_shown_text_can_be_reloaded(first):
             different.append(name)
     assert changed == []
     assert set(different) <= {
-        "shutdown-lock-expiration",  # a comment inside an XML object loses its white space
+        "shutdown-lock-expiration",  # A comment inside an XML object loses its whitespace.
         "one-or-more-unrunnable-instances",  # crmsh changes tenant-name to the fence agent's tenant_name
     }
 
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-def test_recorded_cluster_is_shown_as_it_was():
+def test_show_matches_recorded_cluster():
     for step in ("23-configure-show", "08-config-location", "n2-standby-node2"):
         folder = require_shared("real-cluster", step)
         cib = Cib.parse((folder / "cib.xml").read_text(encoding="utf-8"))
@@ -80,7 +81,7 @@ def test_recorded_cluster_is_shown_as_it_was():
         assert text_of(cib).splitlines() == expected
 
 
-def test_values_that_match_a_pattern_are_hidden():
+def test_values_matching_pattern_are_hidden():
     draft = DraftCib(Cib.empty())
     assert load(draft, "primitive p ocf:pacemaker:Dummy passwd=secret fake=x")
     assert 'passwd="******"' in text_of(draft.cib, ("passw*",))

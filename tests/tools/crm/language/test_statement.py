@@ -1,4 +1,4 @@
-"""Parsing statements into elements, and syntax error messages."""
+"""Tests for parsing statements into elements and for syntax error messages."""
 
 import pytest
 
@@ -93,7 +93,7 @@ def xml(line: str, schema: str = "pacemaker-3.9") -> str:
         ),
     ],
 )
-def test_a_statement_describes_an_element(line, expected):
+def test_statement_parses_to_element(line, expected):
     assert xml(line) == expected
 
 
@@ -127,7 +127,7 @@ def test_a_statement_describes_an_element(line, expected):
 )
 def test_syntax_error_reports_position(line, message):
     if message is None:
-        assert 'name="foo"' in xml(line)  # a name alone is a pair without value
+        assert 'name="foo"' in xml(line)  # A bare name is a pair without a value.
         return
     with pytest.raises(StatementSyntaxError) as caught:
         xml(line)
@@ -143,8 +143,8 @@ def test_syntax_error_has_token():
     assert (word.start, word.end) == (line.index("100"), line.index("100") + 3)
 
 
-def test_roles_are_called_as_the_schema_calls_them():
-    """Before schema 3.7 a promoted resource is a master, and that is said."""
+def test_role_names_follow_schema_version():
+    """Before schema 3.7, Promoted is converted to Master with a warning."""
     context = ParseContext(CibSchema("pacemaker-3.0"))
     element = parse_line("colocation c inf: a:Promoted b", context)
     assert element.get("rsc-role") == "Master"

@@ -1,4 +1,4 @@
-"""Tokenizing: line continuation, shell quoting and positions."""
+"""Tests for line continuation, shell quoting, and token positions."""
 
 import shlex
 
@@ -9,12 +9,12 @@ from hypothesis import strategies as st
 from hasim.tools.crm.language.parser.tokenizer import QuoteError, split_logical_lines, tokenize
 
 
-def test_a_backslash_continues_a_line():
+def test_backslash_continues_line():
     assert split_logical_lines("group g \\\n  a \\\n  b\n\n  show  \n") == ["group g a b", "show"]
 
 
 @given(st.text(alphabet="ab '\"\\=\t", max_size=12))
-def test_words_are_quoted_as_in_a_posix_shell(line):
+def test_quoting_matches_posix_shell(line):
     """Python's shlex follows the same rules."""
     try:
         expected = shlex.split(line)
