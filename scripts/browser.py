@@ -1,6 +1,6 @@
 """Drive notebooks in Chromium for tests and benchmarks: start servers, run cells and time clicks.
 
-Tests use the fixture `journey` of `tests/lab/conftest.py`: it shares the servers among all tests of a process.
+Tests use the fixture `lab_page` of `tests/lab/conftest.py`: it shares the servers among all tests of a process.
 """
 
 import json

@@ -14,7 +14,7 @@ import pytest
 from hasim.lab import Board
 from hasim.session import Session
 from scripts import browser
-from tests.lab.journey import Journey
+from tests.lab.lab_page import LabPage
 from tests.support.lesson_runner import LessonRunner
 
 collect_ignore = ["test_hub.py"] if sys.platform == "win32" else []
@@ -105,10 +105,10 @@ def page(profile: Path) -> Iterator[Any]:
 
 
 @pytest.fixture
-def journey(request: pytest.FixtureRequest, page: Any) -> Iterator[Journey]:
+def lab_page(request: pytest.FixtureRequest, page: Any) -> Iterator[LabPage]:
     """A page that opens notebooks. Its kernels are shut down afterwards, and JavaScript errors fail the test."""
     servers: dict[str, browser.NotebookServer] = {}
-    made = Journey(
+    made = LabPage(
         page, lambda name: servers.setdefault(name, request.getfixturevalue(name)), request.node.originalname
     )
     page.on("pageerror", lambda error: made.errors.append(str(error)))

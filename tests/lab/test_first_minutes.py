@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.journey import Journey
+from tests.lab.lab_page import LabPage
 
 DURATION = (
     "sum(frame.duration for frame in board.view.animator.animation.frames[:-1]) / 1000 if 'board' in dir() else 0"
@@ -16,10 +16,10 @@ DURATION = (
 
 @pytest.mark.browser
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_a_failover_within_ninety_seconds(journey: Journey, lang: str) -> None:
-    page = journey.page
+def test_a_failover_within_ninety_seconds(lab_page: LabPage, lang: str) -> None:
+    page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    journey.lesson("01-failover.ipynb", lang)
+    lab_page.lesson("01-failover.ipynb", lang)
     page.click(".jp-Notebook .jp-MarkdownCell")
     read = page.inner_text(".jp-Notebook .jp-MarkdownCell")
     actions, played = 0, 0.0
@@ -35,7 +35,7 @@ def test_a_failover_within_ninety_seconds(journey: Journey, lang: str) -> None:
     assert actions <= 7
     assert played <= 45
     assert (len(re.findall(r"[\w']+", read)) <= 150) if lang == "en" else (len(re.sub(r"\s", "", read)) <= 400)
-    journey.photograph("first-failover")
+    lab_page.photograph("first-failover")
 
 
 def rest(page: Any) -> float:

@@ -20,14 +20,14 @@ def test_incident_without_transitions_raises() -> None:
 
 
 @pytest.mark.browser
-def test_arrow_keys_step_through_transitions(journey: Any, tmp_path: Path) -> None:
+def test_arrow_keys_step_through_transitions(lab_page: Any, tmp_path: Path) -> None:
     session = Session("tutorial")
     for line in ("pkill -9 httpd", "crm node standby node1"):
         session.run("node1", line)
         session.settle()
     file = tmp_path / "incident.html"
     file.write_text(render_incident_page(read_incident(export_pe_inputs(session)), "ja"), encoding="utf-8")
-    page = journey.page
+    page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
     page.goto(file.as_uri())
     page.wait_for_selector("details.current[open]")
@@ -38,10 +38,10 @@ def test_arrow_keys_step_through_transitions(journey: Any, tmp_path: Path) -> No
     assert "スタンバイ" in page.inner_text("details.current[open]")
     assert "hasim lab --cib node1/pe-input-" in page.inner_text("details.current[open]")
     assert "httpd（node1）: 1。" in page.get_attribute("#cluster-view #plot img", "alt")
-    journey.photograph("incident")
+    lab_page.photograph("incident")
     page.click("#transitions summary >> nth=0")
     page.wait_for_selector("[data-node='node1'] [data-key='httpd']")
-    journey.click_and_observe(".hs-replay", "() => !!document.querySelector('[data-hasim-playing=true]')")
+    lab_page.click_and_observe(".hs-replay", "() => !!document.querySelector('[data-hasim-playing=true]')")
 
 
 def test_hostile_names_are_escaped() -> None:

@@ -17,7 +17,7 @@ from filelock import FileLock
 from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
 from scripts import browser, jupyterlite
-from tests.lab.journey import BACK, RESTART
+from tests.lab.lab_page import BACK, RESTART
 from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT, require_program
 

@@ -28,10 +28,10 @@ def check_notebook_api(page: Any, lang: str) -> None:
     assert jupyterlite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
 
 
-def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
+def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
     """Keep the smoke test in step with the API on machines without internet access."""
-    journey.lab(lang="ja")
-    check_notebook_api(journey.page, "ja")
+    lab_page.lab(lang="ja")
+    check_notebook_api(lab_page.page, "ja")
 
 
 @pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")

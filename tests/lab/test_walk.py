@@ -6,16 +6,16 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.journey import DIAGRAM_IN_VIEW, PRESENT, SHOWN, TRUTH, Journey
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, PRESENT, SHOWN, TRUTH, LabPage
 from tests.support import lesson_runner
 
 LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
 
 
-def walk(journey: Journey, lang: str, name: str) -> list[str]:
+def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
     """Run the lesson cell by cell; what was wrong after which cell."""
-    journey.lesson(name, lang)
-    page = journey.page
+    lab_page.lesson(name, lang)
+    page = lab_page.page
     cells = page.evaluate("() => window.jupyterapp.shell.currentWidget.content.model.cells.length")
     page.evaluate("() => { window.jupyterapp.shell.currentWidget.content.activeCellIndex = 0; }")
     wrong: list[str] = []
@@ -32,22 +32,22 @@ def walk(journey: Journey, lang: str, name: str) -> list[str]:
         except Exception:
             wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(SHOWN)}")
     assert before, "the lesson displayed no cluster"
-    journey.open_tab("plots")  # The last Board is usually that of an exercise.
+    lab_page.open_tab("plots")  # The last Board is usually that of an exercise.
     page.wait_for_selector(f"{browser.PLOT}:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    journey.photograph(f"walk-{name[:2]}")
+    lab_page.photograph(f"walk-{name[:2]}")
     return wrong
 
 
 @pytest.mark.browser
 @pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
-def test_the_cluster_is_in_view_after_every_change(journey: Journey, lang: str, name: str) -> None:
-    journey.page.set_viewport_size({"width": 1440, "height": 900})
-    assert walk(journey, lang, name) == []
+def test_the_cluster_is_in_view_after_every_change(lab_page: LabPage, lang: str, name: str) -> None:
+    lab_page.page.set_viewport_size({"width": 1440, "height": 900})
+    assert walk(lab_page, lang, name) == []
 
 
 @pytest.mark.browser
-def test_also_on_a_small_screen(journey: Journey) -> None:
-    journey.page.set_viewport_size({"width": 1024, "height": 768})
-    journey.page.emulate_media(reduced_motion="no-preference")
-    assert walk(journey, "en", LESSONS[0]) == []
+def test_also_on_a_small_screen(lab_page: LabPage) -> None:
+    lab_page.page.set_viewport_size({"width": 1024, "height": 768})
+    lab_page.page.emulate_media(reduced_motion="no-preference")
+    assert walk(lab_page, "en", LESSONS[0]) == []

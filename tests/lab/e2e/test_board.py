@@ -9,45 +9,45 @@ from tests.lab.terminal_pane import PaneDriver, check_command_and_edit
 pytestmark = pytest.mark.browser
 
 
-def panels(journey: Any) -> None:
+def panels(lab_page: Any) -> None:
     """Ask why, type a command, look at the events and go back: each tab follows the session."""
-    page, lang = journey.page, journey.lang
-    journey.open_tab("explain")
-    journey.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
-    journey.open_tab("terminal")
+    page, lang = lab_page.page, lab_page.lang
+    lab_page.open_tab("explain")
+    lab_page.shows(".hasim-why", {"en": "httpd runs on node1", "ja": "httpd は node1 で稼働しています"}[lang])
+    lab_page.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")
-    journey.runs("httpd", "node2")
-    journey.open_tab("events")
-    journey.shows(".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang])
-    journey.open_tab("inputs")
+    lab_page.runs("httpd", "node2")
+    lab_page.open_tab("events")
+    lab_page.shows(".hasim-events", {"en": "start of httpd on node2: ok", "ja": "node2 で httpd の start: ok"}[lang])
+    lab_page.open_tab("inputs")
     page.focus(".hasim-moment .noUi-handle")
     page.keyboard.press("Home")
-    journey.runs("httpd", "node1")
-    journey.shows(".hasim-inputs [aria-current]", "0.")
+    lab_page.runs("httpd", "node1")
+    lab_page.shows(".hasim-inputs [aria-current]", "0.")
 
 
-def places(journey: Any) -> list[Any]:
+def places(lab_page: Any) -> list[Any]:
     """Where the buttons are that are clicked several times in a row."""
-    return [journey.page.locator(f".hasim-act-{name}").bounding_box() for name in ("undo", "kill", "more")]
+    return [lab_page.page.locator(f".hasim-act-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
 
 @pytest.mark.parametrize(("lang", "size"), [("en", (1440, 900)), ("ja", (1280, 720))])
-def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[int, int], journey: Any) -> None:
-    journey.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
-    journey.lab(lang=lang)
-    journey.board()
-    journey.runs("httpd", "node1")
-    before = places(journey)
+def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[int, int], lab_page: Any) -> None:
+    lab_page.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
+    lab_page.lab(lang=lang)
+    lab_page.board()
+    lab_page.runs("httpd", "node1")
+    before = places(lab_page)
     for _ in range(3):
-        assert journey.click(".hasim-act-kill")["blank"] == 0
-        assert places(journey) == before
-    journey.runs("httpd", "node2")
-    journey.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
-    journey.shows(".hasim-log", "kill -9")
+        assert lab_page.click(".hasim-act-kill")["blank"] == 0
+        assert places(lab_page) == before
+    lab_page.runs("httpd", "node2")
+    lab_page.page.wait_for_selector(".hasim-plot img[alt*='0 → 1']")
+    lab_page.shows(".hasim-log", "kill -9")
     for _ in range(3):
-        journey.click(".hasim-act-undo")
-    journey.runs("httpd", "node1")
-    panels(journey)
+        lab_page.click(".hasim-act-undo")
+    lab_page.runs("httpd", "node1")
+    panels(lab_page)
 
 
 LINES = """() => {
@@ -65,18 +65,18 @@ PLAYING = f"""() =>
 """The same with the space that the caption takes, while the animation shows the failed resource."""
 
 
-def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: Any) -> None:
-    page = journey.page
+def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(lab_page: Any) -> None:
+    page = lab_page.page
     page.emulate_media(reduced_motion="no-preference")
-    journey.lab()
-    journey.board()
-    (_, at, told), high = journey.click_and_observe(".hasim-act-kill", PLAYING)
+    lab_page.lab()
+    lab_page.board()
+    (_, at, told), high = lab_page.click_and_observe(".hasim-act-kill", PLAYING)
     assert told == at + 1  # the list does not give away the end
     page.keyboard.press("Escape")
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
     assert told == at + 1 >= 3
-    journey.runs("httpd", "node1", "1/3")
+    lab_page.runs("httpd", "node1", "1/3")
     assert not page.locator(".hs-playback").is_visible()
     page.focus(".hs-events summary")
     page.keyboard.press("Enter")
@@ -87,39 +87,39 @@ def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: 
     page.keyboard.press("Escape")
     page.wait_for_selector(".hs-events:not([open]) summary:focus")
     page.keyboard.press("Space")
-    journey.click_and_observe(".hs-replay", PLAYING)
-    journey.runs("httpd", "node1", "1/3")  # to its end
+    lab_page.click_and_observe(".hs-replay", PLAYING)
+    lab_page.runs("httpd", "node1", "1/3")  # to its end
     page.click(".hs-events summary")
     page.click(".hs-playback [data-frame='0']")
     page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-resource.dead[data-key=httpd]")
 
 
 @pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
-def test_notebook_7_and_voila_show_the_same(where: str, lang: str, journey: Any) -> None:
-    getattr(journey, where)(lang=lang)
-    journey.board()
+def test_notebook_7_and_voila_show_the_same(where: str, lang: str, lab_page: Any) -> None:
+    getattr(lab_page, where)(lang=lang)
+    lab_page.board()
     for _ in range(3):
-        assert journey.click(".hasim-act-kill")["blank"] == 0
-    journey.runs("httpd", "node2")
-    journey.photograph(where)
-    journey.open_tab("terminal")
-    check_command_and_edit(journey.page, uses_jupyterlab_components=where != "voila")
-    journey.photograph(f"{where}-terminal")
+        assert lab_page.click(".hasim-act-kill")["blank"] == 0
+    lab_page.runs("httpd", "node2")
+    lab_page.photograph(where)
+    lab_page.open_tab("terminal")
+    check_command_and_edit(lab_page.page, uses_jupyterlab_components=where != "voila")
+    lab_page.photograph(f"{where}-terminal")
 
 
-def test_why_leads_to_the_statement_and_to_what_it_would_take(journey: Any) -> None:
+def test_why_leads_to_the_statement_and_to_what_it_would_take(lab_page: Any) -> None:
     """Open the statement behind a line, choose a node, and carry the first offer out."""
-    journey.lab(lang="ja")
-    journey.board()
+    lab_page.lab(lang="ja")
+    lab_page.board()
     for _ in range(3):
-        journey.click(".hasim-act-kill")
-    page = journey.page
-    journey.open_tab("why")
-    journey.shows(".hasim-why", "migration-threshold=3")
+        lab_page.click(".hasim-act-kill")
+    page = lab_page.page
+    lab_page.open_tab("why")
+    lab_page.shows(".hasim-why", "migration-threshold=3")
     page.click(".hasim-origin summary >> nth=0")
     page.wait_for_selector(".hasim-origin[open] mark")
     page.select_option(".hasim-remedies-node select", label="node1")
-    journey.shows(".hasim-remedies", "crm resource cleanup")
-    journey.photograph("ways")
+    lab_page.shows(".hasim-remedies", "crm resource cleanup")
+    lab_page.photograph("ways")
     page.click(".hasim-remedies-do")
-    journey.runs("httpd", "node1")
+    lab_page.runs("httpd", "node1")

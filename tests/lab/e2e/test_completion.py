@@ -39,17 +39,17 @@ def taken(page: Any, word: str) -> list[str]:
     return [str(each) for each in offered]
 
 
-def test_tab_completes_and_shift_tab_explains(journey: Any) -> None:
-    journey.lab(BOARD, "%%on node1\nhostname")
-    journey.board()
-    page = journey.page
+def test_tab_completes_and_shift_tab_explains(lab_page: Any) -> None:
+    lab_page.lab(BOARD, "%%on node1\nhostname")
+    lab_page.board()
+    page = lab_page.page
     press(page, "%%on node1\ncrm_mo", "Tab")
     assert taken(page, "crm_mon") == ["crm_mon"]
     page.wait_for_function(SOURCE, arg="%%on node1\ncrm_mon")
 
     press(page, "%%on node1\ncrm resource m", "Tab")
     page.wait_for_selector(OFFERED)
-    journey.photograph("tab")
+    lab_page.photograph("tab")
     page.keyboard.type("o")
     assert taken(page, "move") == ["move"]
     page.wait_for_function(SOURCE, arg="%%on node1\ncrm resource move")
@@ -59,8 +59,8 @@ def test_tab_completes_and_shift_tab_explains(journey: Any) -> None:
     page.wait_for_function(SOURCE, arg="%%on node1\ncrm resource move web")
 
     press(page, "%%on node1\ncrm_mon -1 --inactive", "Shift+Tab")
-    journey.shows(".jp-Tooltip", "show inactive resources")
-    journey.photograph("shift-tab")
+    lab_page.shows(".jp-Tooltip", "show inactive resources")
+    lab_page.photograph("shift-tab")
     page.keyboard.press("Escape")
     page.wait_for_selector(".jp-Tooltip", state="detached")
 

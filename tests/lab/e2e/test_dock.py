@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.journey import BACK, PRESENT, RESTART, TRUTH, Journey
+from tests.lab.lab_page import BACK, PRESENT, RESTART, TRUTH, LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -46,43 +46,43 @@ def survives(page: Any) -> None:
 
 
 @pytest.mark.parametrize("front_end", ["lab", "notebook_7"])
-def test_it_comes_back(journey: Journey, front_end: str) -> None:
-    open_in: Callable[..., None] = getattr(journey, front_end)
-    journey.page.set_viewport_size({"width": 1440, "height": 900})
+def test_it_comes_back(lab_page: LabPage, front_end: str) -> None:
+    open_in: Callable[..., None] = getattr(lab_page, front_end)
+    lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     open_in(browser.BOARD, KILL)
-    survives(journey.page)
-    journey.errors[:] = [each for each in journey.errors if "'schema'" not in each]  # Notebook 7's own, at each start
+    survives(lab_page.page)
+    lab_page.errors[:] = [each for each in lab_page.errors if "'schema'" not in each]  # Notebook 7's own, at each start
 
 
-def test_on_another_day_one_click_goes_on(journey: Journey) -> None:
-    journey.page.set_viewport_size({"width": 1440, "height": 900})
-    journey.lab(browser.BOARD, KILL)
-    present(journey.page)
-    journey.page.evaluate(END)
-    journey.page.reload()
-    journey.page.wait_for_function(browser.READY)
-    journey.page.click(BACK)
-    journey.page.wait_for_selector(BACK, state="detached")
-    journey.page.wait_for_function(browser.READY)
-    present(journey.page)
-    assert failures(journey.page) == 1
+def test_on_another_day_one_click_goes_on(lab_page: LabPage) -> None:
+    lab_page.page.set_viewport_size({"width": 1440, "height": 900})
+    lab_page.lab(browser.BOARD, KILL)
+    present(lab_page.page)
+    lab_page.page.evaluate(END)
+    lab_page.page.reload()
+    lab_page.page.wait_for_function(browser.READY)
+    lab_page.page.click(BACK)
+    lab_page.page.wait_for_selector(BACK, state="detached")
+    lab_page.page.wait_for_function(browser.READY)
+    present(lab_page.page)
+    assert failures(lab_page.page) == 1
 
 
-def test_a_second_tab_shows_the_same(journey: Journey) -> None:
-    journey.page.set_viewport_size({"width": 1440, "height": 900})
-    journey.lab(browser.BOARD, KILL)
-    present(journey.page)
-    other = journey.page.context.new_page()
+def test_a_second_tab_shows_the_same(lab_page: LabPage) -> None:
+    lab_page.page.set_viewport_size({"width": 1440, "height": 900})
+    lab_page.lab(browser.BOARD, KILL)
+    present(lab_page.page)
+    other = lab_page.page.context.new_page()
     other.set_viewport_size({"width": 1440, "height": 900})
-    other.goto(journey.page.url)
+    other.goto(lab_page.page.url)
     other.wait_for_function(browser.READY)
     present(other)
-    browser.run_cell(journey.page, "c1")
-    present(journey.page)
+    browser.run_cell(lab_page.page, "c1")
+    present(lab_page.page)
     present(other)
     other.close()
 
 
-def test_a_cell_without_a_cluster_says_which_one_makes_it(journey: Journey) -> None:
-    journey.lab(KILL)
-    assert "This notebook has no cluster yet" in journey.page.inner_text(".jp-OutputArea-output")
+def test_a_cell_without_a_cluster_says_which_one_makes_it(lab_page: LabPage) -> None:
+    lab_page.lab(KILL)
+    assert "This notebook has no cluster yet" in lab_page.page.inner_text(".jp-OutputArea-output")

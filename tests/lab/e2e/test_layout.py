@@ -6,7 +6,7 @@ import pytest
 
 from hasim.lab.panels.tabs import DIALOGS, PANELS
 from scripts import browser
-from tests.lab.journey import DIAGRAM_IN_VIEW, Journey
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
 from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
@@ -33,28 +33,28 @@ def find_violations(page: Any) -> list[str]:
 
 
 @pytest.mark.parametrize(("lang", "theme"), [("en", "Light"), ("ja", "Dark")])
-def test_diagram_is_visible_and_accessible_with_every_panel(journey: Journey, lang: str, theme: str) -> None:
-    page, violations = journey.page, {}
+def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, lang: str, theme: str) -> None:
+    page, violations = lab_page.page, {}
     sizes = [{"width": 1440, "height": 900}, {"width": 1280, "height": 720}]
     page.set_viewport_size(sizes[0])
-    journey.lab(lang=lang)
-    journey.board()
-    with journey.use_theme(theme):
-        journey.click(".hasim-act-kill")
+    lab_page.lab(lang=lang)
+    lab_page.board()
+    with lab_page.use_theme(theme):
+        lab_page.click(".hasim-act-kill")
         for panel in PANELS:
-            journey.open_tab(panel)
+            lab_page.open_tab(panel)
             for size in sizes if lang == "ja" else reversed(sizes):
                 page.set_viewport_size(size)
                 page.wait_for_function(DIAGRAM_IN_VIEW)
             page.wait_for_function(RENDERED)
-            journey.photograph(f"layout-{panel}")
+            lab_page.photograph(f"layout-{panel}")
             violations[panel] = find_violations(page)
             if panel in DIALOGS:
                 page.click(".hasim-dialog-close")
         for name, opener in {"overflow": ".hasim-act-more", "node": "[data-hasim-selection='node:node1']"}.items():
             page.click(opener)
             page.wait_for_selector(".hasim-menu")
-            journey.photograph(f"layout-menu-{name}")
+            lab_page.photograph(f"layout-menu-{name}")
             violations[name] = find_violations(page)
             page.keyboard.press("Escape")
     assert {name: lines for name, lines in violations.items() if lines} == {}
@@ -63,24 +63,24 @@ def test_diagram_is_visible_and_accessible_with_every_panel(journey: Journey, la
 FOCUS_IN_TERMINAL = "() => document.activeElement.matches('.hasim-terminal-input')"
 
 
-def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(journey: Journey) -> None:
-    page, keys = journey.page, journey.page.keyboard
+def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(lab_page: LabPage) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size({"width": 1280, "height": 720})
-    journey.lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
+    lab_page.lab("from hasim.lab import exercise", 'exercise("failover/bring-back")')
     for _ in range(2):  # Neither Run All nor a reload moves the focus.
         PaneDriver(page).wait_for_text("[root@node1 ~]#")
         page.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
         assert not page.evaluate(FOCUS_IN_TERMINAL)
-        journey.save()
+        lab_page.save()
         page.reload()
         page.wait_for_function(browser.READY)
-    journey.add_cell('exercise("scores/home")')
+    lab_page.add_cell('exercise("scores/home")')
     page.wait_for_function(FOCUS_IN_TERMINAL)
     keys.type("crm node standby node1\n")
     PaneDriver(page).wait_for_text("crm node standby node1")
     page.wait_for_selector(".hasim-act-undo:enabled:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    journey.photograph("layout-exercise")
+    lab_page.photograph("layout-exercise")
     keys.press("Shift+Enter")
     page.wait_for_selector(".jp-Notebook:focus-within")
 
@@ -104,4 +104,4 @@ def test_exercise_focuses_its_terminal_and_the_layout_works_by_keyboard(journey:
     page.set_viewport_size({"width": 900, "height": 900})
     page.wait_for_selector(".hasim-dock-top")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    journey.photograph("layout-narrow")
+    lab_page.photograph("layout-narrow")

@@ -29,54 +29,54 @@ board
 """
 
 
-def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
-    page = journey.page
-    journey.lab(CELL, lang="ja")
-    journey.board()
+def test_a_script_is_shown_hidden_revealed_and_taken_back(lab_page: Any) -> None:
+    page = lab_page.page
+    lab_page.lab(CELL, lang="ja")
+    lab_page.board()
     page.click(".hasim-script-next")
-    journey.shows(".hasim-note", "マシンが 2 台")
-    journey.choose("overflow", "large")
+    lab_page.shows(".hasim-note", "マシンが 2 台")
+    lab_page.choose("overflow", "large")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
-    journey.photograph("teach-large")
+    lab_page.photograph("teach-large")
     page.click(".hasim-script-next")
     page.wait_for_selector(".hs-question")
-    journey.photograph("teach-hidden")
-    journey.runs("httpd", "node1")  # as it was before
+    lab_page.photograph("teach-hidden")
+    lab_page.runs("httpd", "node1")  # as it was before
     assert page.query_selector(".hs-playback li") is None
     page.click(".hasim-script-reveal")
-    journey.runs("httpd", "node2")
-    journey.photograph("teach-revealed")
+    lab_page.runs("httpd", "node2")
+    lab_page.photograph("teach-revealed")
     page.click(".hasim-script-back")
-    journey.runs("httpd", "node1")
+    lab_page.runs("httpd", "node1")
 
 
-def test_a_whole_lesson_by_keyboard_only(journey: Any) -> None:
-    page, keys = journey.page, journey.page.keyboard
-    journey.lab(CELL, lang="en")
-    journey.board()
+def test_a_whole_lesson_by_keyboard_only(lab_page: Any) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    lab_page.lab(CELL, lang="en")
+    lab_page.board()
     page.focus(".hasim-cluster-view")  # a learner tabs there
     keys.press("?")
-    journey.shows(".hasim-keys", "next event")
-    journey.photograph("keys")
+    lab_page.shows(".hasim-keys", "next event")
+    lab_page.photograph("keys")
     keys.press("Escape")
     page.wait_for_selector(".hasim-keys", state="hidden")
     keys.press("1")
     page.wait_for_selector(".hasim-menu button:focus")
     keys.press("Enter")
-    journey.runs("httpd", "node1", "1/3")
+    lab_page.runs("httpd", "node1", "1/3")
     keys.press("u")
-    journey.lacks(".hs-diagram", "1/3")
+    lab_page.lacks(".hs-diagram", "1/3")
     keys.press("PageDown")
-    journey.shows(".hasim-note", "One web server")
+    lab_page.shows(".hasim-note", "One web server")
     keys.press("PageDown")
     page.wait_for_selector(".hs-question")
     keys.press("h")
-    journey.runs("httpd", "node2")
+    lab_page.runs("httpd", "node2")
     keys.press("w")
-    journey.shows(".hasim-why", "httpd runs on node2")
+    lab_page.shows(".hasim-why", "httpd runs on node2")
     keys.press("ArrowLeft")
     keys.press("ArrowLeft")
-    journey.runs("httpd", "node1")
+    lab_page.runs("httpd", "node1")
     keys.press("m")
     page.wait_for_selector(".hasim-terminal[data-hasim-mode=prompt] .hasim-terminal-input:focus", state="attached")
     keys.type("echo $((6 * 7))nsu?\n")  # These letters are shortcuts outside the terminal.

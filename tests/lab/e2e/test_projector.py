@@ -6,7 +6,7 @@ import pytest
 
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
-from tests.lab.journey import DIAGRAM_IN_VIEW
+from tests.lab.lab_page import DIAGRAM_IN_VIEW
 
 pytestmark = pytest.mark.browser
 
@@ -37,23 +37,23 @@ CUT_OFF = """async (smallest) => {
 }"""
 
 
-def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: Any) -> None:
-    page, keys = journey.page, journey.page.keyboard
-    journey.lab("1 + 1", "2 + 2")
-    journey.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
+def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(lab_page: Any) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    lab_page.lab("1 + 1", "2 + 2")
+    lab_page.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
     page.wait_for_selector(".hasim-fullscreen .hs-diagram")
     for key in "dd":
         keys.press(key)
     keys.press("w")
-    journey.shows(".hasim-why", "runs on")
+    lab_page.shows(".hasim-why", "runs on")
     page.wait_for_function(DIAGRAM_IN_VIEW)
-    journey.photograph("projector-tabs")
+    lab_page.photograph("projector-tabs")
     keys.press("Escape")
     page.wait_for_selector(".hasim-panels", state="hidden")
     keys.press("PageDown")
-    journey.shows(".hasim-note", "node2")
-    journey.runs("httpd", "node2")
-    journey.photograph("projector")
+    lab_page.shows(".hasim-note", "node2")
+    lab_page.runs("httpd", "node2")
+    lab_page.photograph("projector")
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
@@ -62,12 +62,12 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: A
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
-    page = journey.page
-    journey.lab("from hasim.lab import demo", lang=lang)
+def test_every_scene_is_wholly_in_view(lang: str, lab_page: Any) -> None:
+    page = lab_page.page
+    lab_page.lab("from hasim.lab import demo", lang=lang)
     found = {}
     for name in list_demos():
-        journey.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
+        lab_page.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
         page.wait_for_selector(".hasim-fullscreen .hs-diagram:visible")
         if lang == "ja":
             page.keyboard.press("b")  # notes in both languages, which take more room

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.journey import BACK, Journey
+from tests.lab.lab_page import BACK, LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -39,18 +39,18 @@ def reload_and_check_place(page: Any) -> None:
     page.wait_for_function(f"{IS_ACTIVE} && {IS_IN_PLACE}")
 
 
-def test_reload_keeps_place_outputs_and_answers(journey: Journey) -> None:
-    page = journey.page
+def test_reload_keeps_place_outputs_and_answers(lab_page: LabPage) -> None:
+    page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    journey.lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
-    journey.run_cell("c1")
+    lab_page.lab(browser.BOARD, LONG, *FILLERS, PREDICT, "#\n" * 60)
+    lab_page.run_cell("c1")
     page.wait_for_function(WRAPS)
-    journey.photograph("wrapped")
-    journey.run_cell("c8").get_by_role("button", name="node2", exact=True).click()
+    lab_page.photograph("wrapped")
+    lab_page.run_cell("c8").get_by_role("button", name="node2", exact=True).click()
     verdict = page.locator(".hasim-predict [role=status]", has_text="✘")
     verdict.wait_for()
     record = page.locator(".hasim-prediction-record", has_text="Your answer: node2")
-    journey.read_saved("Your answer: node2", "~]# pkill -9 httpd", "<figure")
+    lab_page.read_saved("Your answer: node2", "~]# pkill -9 httpd", "<figure")
     assert not record.is_visible()
     page.wait_for_function(IS_ACTIVE)
     page.dispatch_event(".jp-Notebook", "wheel")  # The notebook stops following the result.
@@ -59,17 +59,17 @@ def test_reload_keeps_place_outputs_and_answers(journey: Journey) -> None:
     page.add_init_script(DELAY_MODEL_POLLS)
     reload_and_check_place(page)
     verdict.wait_for()
-    journey.board()
+    lab_page.board()
     page.locator(".hasim-predict .mod-primary", has_text="node2").wait_for()
-    journey.photograph("reloaded")
+    lab_page.photograph("reloaded")
 
     # In JupyterLite, a reload also ends the kernel.
     page.evaluate("() => window.jupyterapp.shell.currentWidget.sessionContext.shutdown()")
     reload_and_check_place(page)
     record.filter(has_text="✘").filter(has_text="pkill -9 httpd").wait_for()
-    journey.photograph("reloaded-without-kernel")
+    lab_page.photograph("reloaded-without-kernel")
     page.click(BACK)
     page.wait_for_selector(BACK, state="detached")
     page.wait_for_function(browser.READY)
     page.wait_for_function(f"{IS_ACTIVE} && Math.abs({OFFSET}) < innerHeight")
-    journey.photograph("resumed")
+    lab_page.photograph("resumed")

@@ -6,7 +6,7 @@ import pytest
 
 from scripts import browser
 from tests.lab.e2e.test_layout import find_violations
-from tests.lab.journey import Journey
+from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.session.terminal import article
 
@@ -70,9 +70,9 @@ def check_typing_ahead(page: Any, pane: PaneDriver) -> None:
     assert "secret" not in pane.read()
 
 
-def check_editor(journey: Journey, pane: PaneDriver) -> None:
+def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     """Leave the editor open with a rejected text and an unsaved change."""
-    page = journey.page
+    page = lab_page.page
     pane.run("crm configure edit")
     press(page, "ControlOrMeta+End")
     page.keyboard.type("nonsense")
@@ -84,12 +84,12 @@ def check_editor(journey: Journey, pane: PaneDriver) -> None:
     pane.root.locator(".cm-line", has_text="nonsense unsaved").wait_for()
 
 
-def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
-    page = journey.page
+def test_keyboard_editor_theme_and_reload(lab_page: LabPage) -> None:
+    page = lab_page.page
     page.set_viewport_size({"width": 1280, "height": 720})
-    journey.lab(lang="ja")
-    journey.board()
-    journey.open_tab("terminal")
+    lab_page.lab(lang="ja")
+    lab_page.board()
+    lab_page.open_tab("terminal")
     left, right = PaneDriver(page, 0), PaneDriver(page, 1)
     check_line_editing(page, left)
     check_typing_ahead(page, left)
@@ -100,23 +100,23 @@ def test_keyboard_editor_theme_and_reload(journey: Journey) -> None:
     press(page, "Tab", "Tab")
     page.keyboard.type("crm_mon\n")
     right.wait_for_text("Started node1")
-    check_editor(journey, left)
+    check_editor(lab_page, left)
     page.wait_for_function(BACKGROUND, arg=False)
     page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Dark'})")
     try:
         page.wait_for_function(BACKGROUND, arg=True)
         page.wait_for_selector("#jupyterlab-splash", state="detached")
-        journey.photograph("terminal-editor")
+        lab_page.photograph("terminal-editor")
         assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") > 30
         assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
     page.wait_for_function(BACKGROUND, arg=False)
 
-    journey.open_tab("history")
-    journey.open_tab("terminal")
+    lab_page.open_tab("history")
+    lab_page.open_tab("terminal")
     right.wait_for_text("Started node1")
-    journey.save()
+    lab_page.save()
     page.reload()
     page.wait_for_function(browser.READY)
     right.wait_for_text("Started node1")
@@ -161,15 +161,15 @@ def perform(step: article.ArticleStep, pane: PaneDriver) -> None:
             pane.wait_for_text(text)
 
 
-def test_article_from_bare_servers_to_unmove(journey: Journey) -> None:
-    page = journey.page
+def test_article_from_bare_servers_to_unmove(lab_page: LabPage) -> None:
+    page = lab_page.page
     page.set_viewport_size({"width": 1440, "height": 900})
-    journey.lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))
-    journey.board()
-    journey.open_tab("terminal")
+    lab_page.lab(browser.BOARD.replace('"tutorial"', f"{article.SCENARIO!r}, dialect={article.DIALECT!r}"))
+    lab_page.board()
+    lab_page.open_tab("terminal")
     check_local_echo(page, PaneDriver(page))
     for step in article.STEPS:
         if isinstance(step, article.Interrupt):
-            journey.photograph("terminal-article")
+            lab_page.photograph("terminal-article")
         perform(step, PaneDriver(page, step.pane))
-    journey.runs("httpd", "node2")
+    lab_page.runs("httpd", "node2")

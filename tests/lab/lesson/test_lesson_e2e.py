@@ -6,7 +6,7 @@ import pytest
 
 from hasim.course import QuizExercise, TaskExercise, get_exercise
 from hasim.i18n import translate
-from tests.lab.journey import Journey
+from tests.lab.lab_page import LabPage
 from tests.support.lesson_runner import NOTEBOOKS
 
 LESSON = "05-scores.ipynb"
@@ -28,47 +28,47 @@ def hint(exercise: str, name: str, lang: str) -> str:
 
 
 @pytest.mark.browser
-def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
-    journey.lesson(LESSON, "en")
+def test_a_learner_goes_through_lesson_5(lab_page: LabPage) -> None:
+    lab_page.lesson(LESSON, "en")
     verdicts = []
     for cell, source in cells("en").items():
-        output = journey.run_cell(cell)
+        output = lab_page.run_cell(cell)
         if source.startswith("%%predict"):
             output.get_by_role("button", name=ANSWERS[cell], exact=True).click()
-            verdict = journey.page.locator(".hasim-predict [role=status]").nth(len(verdicts))
+            verdict = lab_page.page.locator(".hasim-predict [role=status]").nth(len(verdicts))
             verdict.wait_for()
             verdicts.append(verdict.inner_text()[0])
         elif cell == "exercise-home":
-            journey.photograph("lesson-5-task")
-            solve(journey, "en")
+            lab_page.photograph("lesson-5-task")
+            solve(lab_page, "en")
         elif cell == "exercise-sum":
-            answer(journey, "en")
+            answer(lab_page, "en")
     assert ["✔", "✘", "✘", "✘"] == verdicts  # Only the first answer is correct.
-    saved = json.loads(journey.save())
+    saved = json.loads(lab_page.save())
     outputs = [output for cell in saved["cells"] for output in cell.get("outputs", ())]
     assert [] == [output for output in outputs if output["output_type"] == "error"]
 
 
-def solve(journey: Journey, lang: str) -> None:
+def solve(lab_page: LabPage, lang: str) -> None:
     """Solve the task, first with too low a score and then with a sufficient one."""
-    panel = journey.page.locator(".hasim-exercise").last
+    panel = lab_page.page.locator(".hasim-exercise").last
     verdict = panel.locator(".hasim-verdict")
     for score, text in (
         (100, hint("scores/home", "outbid", lang)),
         (300, translate("exercise.done", lang, met=4, of=4)),
     ):
-        journey.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {score}: node1")
+        lab_page.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {score}: node1")
         panel.locator(".hasim-exercise-check").click()
         verdict.filter(has_text=text).wait_for()
-        journey.photograph(f"lesson-5-{score}")
+        lab_page.photograph(f"lesson-5-{score}")
 
 
-def answer(journey: Journey, lang: str) -> None:
+def answer(lab_page: LabPage, lang: str) -> None:
     """Answer the quiz, first with a distractor and then correctly."""
-    panel = journey.page.locator(".hasim-exercise").last
+    panel = lab_page.page.locator(".hasim-exercise").last
     wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.right", lang)
     for node, text in (("node3", wrong), ("node2", right)):
         panel.locator("button", has_text=node).click()
         panel.locator(".hasim-exercise-check").click()
         panel.locator(".hasim-verdict").filter(has_text=text).wait_for()
-        journey.photograph(f"lesson-5-{node}")
+        lab_page.photograph(f"lesson-5-{node}")

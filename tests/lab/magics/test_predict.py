@@ -89,10 +89,10 @@ DELAY_TIMERS = """() => {
 
 
 @pytest.mark.browser
-def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
-    page, press = journey.page, journey.page.keyboard.press
+def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(lab_page: Any) -> None:
+    page, press = lab_page.page, lab_page.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
-    journey.lesson("01-failover.ipynb", "en")
+    lab_page.lesson("01-failover.ipynb", "en")
     explained = page.get_by_text("This is called a failover")
     explained.wait_for(state="hidden")
     page.click(".jp-Notebook .jp-MarkdownCell")
@@ -124,10 +124,10 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
 
 
 @pytest.mark.browser
-def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) -> None:
-    page = journey.page
+def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(lab_page: Any) -> None:
+    page = lab_page.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
-    journey.lesson("09-quorum.ipynb", "en")
+    lab_page.lesson("09-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
     question = page.locator(".hasim-unanswered")
     source = ""

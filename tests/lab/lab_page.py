@@ -51,7 +51,7 @@ DIAGRAM_IN_VIEW = """() => {
 
 
 @dataclass(slots=True)
-class Journey:
+class LabPage:
     """A browser page and the actions of a learner on it. JavaScript errors fail the test when it ends."""
 
     page: Any
